@@ -14,7 +14,7 @@ function view(kit) {
       "div",
       { className: "dk-head" },
       h("span", { className: "dk-tag", text: "Map" }),
-      h("span", { className: "dk-soft", text: `Lines lead down to what builds on it. ${done} of ${concepts.length} done.` }),
+      h("span", { className: "dk-soft" }, h("span", { className: "dk-of-ways", text: "Lines lead down to what builds on it. " }), `${done} of ${concepts.length} done.`),
       first ? h("b", { text: `${done ? "Next" : "First"}, of those that are ready: ${first.number} ${first.title}` }) : "",
     ),
     ground,
@@ -103,7 +103,7 @@ function station(kit, one) {
     {
       type: "button",
       className: "dk-station",
-      style: `left: ${x}%; top: ${y}px; --share: ${one.share}`,
+      style: `left: ${x}%; top: ${y}px; --share: ${one.share}; --row: ${one.row}`,
       "data-state": state,
       "data-near": String(needed || leads),
       "aria-pressed": String(one.number === chosen),
