@@ -11,6 +11,7 @@ from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash, Cut, Loss, Pause, PowerLoss, Restart, fault_from_dict
 from dsviz.sim.node import Client
 from dsviz.widgets.adversary import Challenge, challenge, challenges, counted
+from dsviz.widgets.links import encoded
 from dsviz.widgets.menus import menus
 
 CUTS = [Cut("k1", "r2", at=120, duration=30), Cut("k1", "r3", at=120, duration=30)]
@@ -163,8 +164,6 @@ def test_the_schedule_of_somebody_else_is_no_own_score(tmp_path, monkeypatch):
 
 
 def test_a_link_cannot_bring_what_a_click_cannot():
-    from dsviz.widgets.links import encoded
-
     name = challenge("04-quorum").scenario.name
     faults = (Pause("r1", at=20, duration=5),)
     for link, says in {
@@ -176,6 +175,19 @@ def test_a_link_cannot_bring_what_a_click_cannot():
     }.items():
         with pytest.raises(DsvizError, match=says):
             adversary("04-quorum", link=link)
+        with pytest.raises(DsvizError, match=says):
+            adversary("04-quorum").follow(link)
+
+
+@pytest.mark.parametrize(("script", "futures"), [((), [tuple(CUTS)]), (tuple(CUTS), [])])
+def test_a_link_is_followed_in_an_open_player_and_undone(script, futures):
+    player = adversary("04-quorum")
+    player.inject(CUTS[0])
+    player.follow(encoded(player.scenario.name, 1, script, futures, len(futures), 0))
+    assert player.broken
+    assert answer("04-quorum/adversary") is None
+    player.undo()
+    assert player.futures == [(), (CUTS[0],)]
 
 
 def test_the_menus_offer_what_is_allowed():

@@ -166,6 +166,12 @@ class Adversary(Player):
         self._allow(state.seed, state.futures)
         super()._settle(state, line, note)
 
+    def follow(self, link: str) -> None:
+        """Show and score the schedule of somebody else."""
+        opened = opened_by(link, self.challenge.scenario.name)
+        self._opened |= {opened["script"], *opened["futures"]}
+        super().follow(link)
+
     def load(self, *args: Any, **named: Any) -> None:
         """Refuse: a score belongs to its system."""
         raise DsvizError("this player shows a challenge only; for another run use Player(scenario)")

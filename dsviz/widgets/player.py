@@ -151,6 +151,19 @@ class Player(Screen):
         """Go back to the run as scripted, and forget all other futures."""
         self._become(self._branches.as_scripted(), "player.reset()")
 
+    def follow(self, link: str) -> None:
+        """Show the futures of a link instead of these; `undo` brings these back.
+
+        Raises DsvizError for a link of another scenario.
+        """
+        if self._scenario is None:
+            raise DsvizError("this player shows a recorded trace; a link needs a scenario")
+        opened = opened_by(link, self._scenario.name)
+        # The script is the player's own: another one becomes the first of the futures.
+        other = [] if opened["script"] == self._branches.script else [opened["script"]]
+        shown, beside = (opened[which] + len(other) for which in ("shown", "beside"))
+        self._become(State([*other, *opened["futures"]], shown, beside, opened["seed"]), "")
+
     def why(self, operation: int, future: int | None = None) -> Why:
         """Explain an operation: what led to its end, and what was missing.
 
@@ -373,6 +386,7 @@ class Player(Screen):
             "redo": self.redo,
             "reset": self.reset,
             "what if": self.what_if,
+            "follow": lambda: self.follow(content.get("link")),
             "show": lambda: self.show(content.get("future"), content.get("beside")),
             "close": lambda: self.close_future(content.get("future")),
             "why": lambda: self.why(content.get("operation"), content.get("future")),
