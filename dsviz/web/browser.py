@@ -11,9 +11,12 @@ from typing import Any
 import anywidget  # the stand-in, as the next one
 import ipywidgets
 
-from dsviz.content import lessons
+from dsviz.content import content, lessons
 from dsviz.web.session import Output, Session, leave_out_pictures
-from dsviz.widgets.kit.progress import progress
+from dsviz.widgets.kit.prediction import Outcome
+from dsviz.widgets.kit.progress import counted
+from dsviz.widgets.kit.run_book import RunBook
+from dsviz.widgets.pasting import use_names
 
 ANSWERS = Path("/answers/answers.json")
 
@@ -29,9 +32,9 @@ class Page:
         self._answers = answers or "{}"
         self._post = post
         self._sent: set[str] = set()  # JavaScript modules that the page has by now
-        self._names: dict[int, str] = {}  # of widgets on the page, by id
         about = json.loads(lesson)
         self.session = Session(about["cells"], about["needs"])
+        use_names(self.session.names)
         anywidget.AnyWidget.page = self._changed
         ipywidgets.VBox.page = self._changed_box
 
@@ -41,35 +44,41 @@ class Page:
         self._keep_answers()
         return shown
 
-    def prepare(self, name: str) -> None:
-        """Make a widget of the stored page, by its cell, unless it is there already."""
-        if name not in self.session.widgets:
-            self.session.run(int(name.split(".")[0]))
-        self._names |= {id(widget): known for known, widget in self.session.widgets.items()}
+    def prepare(self, number: int) -> str:
+        """Make the widgets of a stored cell, unless they are there; return what went wrong.
 
-    def hear(self, name: str, content: str) -> None:
-        """Take a click on a widget."""
-        self.prepare(name)
-        self.session.widgets[name].hear(json.loads(content))
+        The page is told their state: what is stored knows nothing of this reader's answers.
+        """
+        shown = [] if number in self.session.ran else self.session.run(number)
+        for name, widget in self.session.widgets.items():
+            if name.startswith(f"{number}."):
+                self._post({"made": name, "state": _for_javascript(widget.get_state())})
+        return "".join(one["text"] for one in shown if one["kind"] == "error")
+
+    def hear(self, name: str, message: str) -> None:
+        """Take a click on a widget whose cell has been prepared or run."""
+        self.session.widgets[name].hear(json.loads(message))
         self._keep_answers()
 
-    def progress(self) -> dict[str, Any]:
-        """Return how far the reader is in each lesson, as the map shows it."""
-        found = {slug: progress(slug) for slug in lessons()}
+    def progress(self, answers: str) -> dict[str, Any]:
+        """Return how far a reader with these answers is in each lesson, as the map shows it."""
+        given = json.loads(answers).items()
+        found = {
+            slug: counted(content(slug), {k: v for k, v in given if k.startswith(f"{slug}/")})
+            for slug in lessons()
+        }
         return {
             slug: {
                 "share": one.share,
                 "parts": [[name, *count] for name, count in vars(one).items()],
             }
             for slug, one in found.items()
-            if one
         }
 
     def _for_page(self, output: Output) -> Output:
         if output["kind"] != "widget":
             return output
         widget, module = output["widget"], output["module"]
-        self._names[id(widget)] = output["name"]
         found = {"kind": "widget", "name": output["name"], "module": module}
         found["state"] = _for_javascript(widget.get_state())
         if module not in self._sent:
@@ -78,9 +87,9 @@ class Page:
         return found
 
     def _changed(self, widget: Any, names: list[str]) -> None:
-        if id(widget) in self._names:
+        for known in (known for known, one in self.session.widgets.items() if one is widget):
             state = {name: getattr(widget, name) for name in names}
-            self._post({"changed": self._names[id(widget)], "state": _for_javascript(state)})
+            self._post({"changed": known, "state": _for_javascript(state)})
 
     def _changed_box(self, box: Any) -> None:
         if id(box) in self.session.boxes:
@@ -92,6 +101,10 @@ class Page:
         if answers != self._answers:
             self._answers = answers
             self._post({"answers": answers})
+            # In a notebook their cells would be run again.
+            for widget in self.session.widgets.values():
+                if isinstance(widget, Outcome) or (isinstance(widget, RunBook) and widget.happened):
+                    widget.refresh()
 
 
 def _for_javascript(state: dict[str, Any]) -> dict[str, Any]:

@@ -5,7 +5,9 @@ from __future__ import annotations
 import base64
 import json
 import re
+import struct
 from collections.abc import Iterable, Sequence
+from contextlib import closing
 from html import escape
 from pathlib import Path
 from typing import Any
@@ -14,8 +16,10 @@ from nbconvert.filters import Highlight2HTML
 from nbconvert.filters.markdown_mistune import markdown2html_mistune
 
 from dsviz.errors import DsvizError
+from dsviz.web.app import ROOT
 from dsviz.web.needs import needs
-from dsviz.web.session import Session
+from dsviz.web.session import Output, Session
+from dsviz.widgets.adversary import challenges
 
 Cell = dict[str, Any]
 
@@ -23,9 +27,19 @@ Cell = dict[str, Any]
 ELSEWHERE = re.compile(r"dsviz\.(engines|doctor)|^check\(", re.MULTILINE)
 #: Functions whose widgets show what the reader has answered, on this visit or before.
 KEPT = re.compile(r"\b(predict|reveal|quiz|missions|interview|run_book)\(")
+#: The map is laid out by networkx, which no page has: its first state holds all that it can show.
+MAP = "concept_map("
+#: What writes a file: the page offers it.
+EXPORT = "anki_cards("
+#: Printed columns must not be wrapped.
+COLUMNS = re.compile(r"\S {2,}\S")
+CHALLENGES = 'href="games/adversary.html'
 MATHS = re.compile(r"\$\$(.+?)\$\$|(?<![\\$\w])\$(?![\s$])([^$\n]+?)(?<!\s)\$(?![\w$])", re.DOTALL)
 
 LAB = '<p class="told">This lab is written and marked in JupyterLab; here you can read it.</p>'
+RECORDED = "Recorded: this runs in JupyterLab only."
+MARKED = "Recorded: what this check says of a right solution."
+NOT_HERE = "This is for JupyterLab: here you can skip it."
 
 RUN = (
     '<p class="do"><button type="button" class="run">Run</button> '
@@ -36,17 +50,21 @@ _highlight: Any = Highlight2HTML(pygments_lexer="python3")  # type: ignore[no-un
 
 
 class Lesson:
-    """A notebook on its way to a page. `files` are what the page fetches later, by name."""
+    """A notebook on its way to a page, or `cells` as if they were that notebook.
 
-    def __init__(self, notebook: Path) -> None:
-        self.cells: list[Cell] = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
+    `files` are what the page fetches later, by name.
+    """
+
+    def __init__(self, notebook: Path, cells: list[Cell] | None = None) -> None:
+        self.cells = cells_of(notebook) if cells is None else cells
         self.name = notebook.stem
         self.code = [_source(cell) for cell in self.cells if cell["cell_type"] == "code"]
         self.needs = needs(self.code)
         apart = {number for number, source in enumerate(self.code) if ELSEWHERE.search(source)}
-        self.lab = "labs" in notebook.parts  # is written and marked in JupyterLab
+        self.lab = notebook.parent.parent == ROOT / "labs"  # is written and marked in JupyterLab
         if self.lab:
             apart = {*range(len(self.code))}
+            _add_marks(self.cells, ROOT / "solutions" / notebook.relative_to(ROOT / "labs"))
         self.elsewhere = {n for n, above in enumerate(self.needs) if {n, *above} & apart}
         self.session = Session(self.code, self.needs)
         self.files: dict[str, bytes] = {}
@@ -59,48 +77,65 @@ class Lesson:
         return heads[0] if heads else self.name
 
     def body(self) -> str:
-        """Return the cells as HTML."""
+        """Run what shows a widget, and return the cells as HTML. Can be called once."""
         parts, number = [LAB] * self.lab, 0
-        for cell in self.cells:
-            if cell["cell_type"] == "markdown":
-                parts.append(f'<section class="text">{prose(_source(cell))}</section>')
-            elif cell["cell_type"] == "code":
-                parts.append(self._code_cell(cell, number))
-                number += 1
+        with closing(self.session):
+            for cell in self.cells:
+                if cell["cell_type"] == "markdown":
+                    parts.append(self._text_cell(cell))
+                elif cell["cell_type"] == "code":
+                    parts.append(self._code_cell(cell, number))
+                    number += 1
         return "\n".join(parts)
 
     def data(self) -> dict[str, Any]:
         """Return what Python has to know in the page."""
         return {"cells": self.code, "needs": self.needs}
 
+    def _text_cell(self, cell: Cell) -> str:
+        text = prose(_source(cell))
+        if self.name in challenges():  # a lesson leads to its own one
+            text = text.replace(CHALLENGES, f"{CHALLENGES}#cell-ask-{self.name[:2]}")
+        return f'<section class="text" id="{_anchor(cell)}">{text}</section>'
+
     def _code_cell(self, cell: Cell, number: int) -> str:
         folds = cell["metadata"].get("jupyter", {})
         hidden, source = folds.get("outputs_hidden", False), _source(cell)
-        marks = ' data-kept="yes"' if KEPT.search(source) else ""
-        marks += ' data-answer="yes"' if "reveal(" in source or "run_book(" in source else ""
         opened = "" if folds.get("source_hidden") else " open"
-        alone = number in self.elsewhere or marks
-        tools = "" if alone else RUN
-        parts = [f"<details{opened}><summary>Code</summary>{coloured(source)}{tools}</details>"]
-        if number in self.elsewhere and not self.lab:
-            parts.append(
-                '<p class="told">This part runs in JupyterLab; here is what it showed there.</p>'
-            )
+        tools = "" if number in self.elsewhere or KEPT.search(source) else RUN
+        code = f"<details{opened}><summary>Code</summary>{coloured(source)}{tools}</details>"
+        parts = [] if MAP in source else [code]
+        if number in self.elsewhere and (cell["outputs"] or not self.lab):
+            told = MARKED if self.lab else RECORDED if cell["outputs"] else NOT_HERE
+            parts.append(f'<p class="told">{told}</p>')
         if hidden:
             parts.append('<button type="button" class="reveal">Show what happens</button>')
         parts.append(f'<div class="outputs">{self._outputs(cell, number)}</div>')
-        kind = "cell hidden" if hidden else "cell"
-        return f'<section class="{kind}" data-cell="{number}"{marks}>{"".join(parts)}</section>'
+        kinds = "cell" + " hidden" * hidden + " lab" * self.lab
+        marks = f'class="{kinds}" id="{_anchor(cell)}" data-cell="{number}"'
+        marks += ' data-kept="yes"' if KEPT.search(source) else ""
+        return f"<section {marks}>{''.join(parts)}</section>"
 
-    def _outputs(self, cell: Cell, number: int) -> str:
-        stored = [self._stored(output, f"{number}-{i}") for i, output in enumerate(cell["outputs"])]
-        if number in self.elsewhere or not any('class="widget"' in one for one in stored):
-            return "".join(stored)
+    def _run(self, number: int, kind: str) -> list[Output]:
+        """Run a cell, and return what it shows of this kind."""
         ran = self.session.run(number)
         errors = [one["text"] for one in ran if one["kind"] == "error"]
         if errors:
             raise DsvizError(f"{self.name}: cell {number + 1} does not run in a page: {errors[0]}")
-        shown = [one for one in ran if one["kind"] == "widget"]
+        return [one for one in ran if one["kind"] == kind]
+
+    def _download(self, file: Output) -> str:
+        self.files[file["name"]] = file["data"]
+        name = escape(file["name"])
+        return f'<a class="file" download href="{self.name}/{name}">Download {name}</a>'
+
+    def _outputs(self, cell: Cell, number: int) -> str:
+        stored = [self._stored(output, f"{number}-{i}") for i, output in enumerate(cell["outputs"])]
+        if EXPORT in _source(cell):
+            stored += map(self._download, self._run(number, "file"))
+        if number in self.elsewhere or not any('class="widget"' in one for one in stored):
+            return "".join(stored)
+        shown = self._run(number, "widget")
         alive = [
             one.replace('class="widget"', "{}", 1) for one in stored if 'class="widget"' in one
         ]
@@ -127,11 +162,10 @@ class Lesson:
     def _stored(self, output: Cell, name: str) -> str:
         data = output.get("data", {})
         text = escape("".join(data.get("text/plain", output.get("text", ""))))
-        still = f"<pre>{text}</pre>"
+        kind = "text columns" if COLUMNS.search(text) else "text"
+        still = f'<pre class="{kind}">{text}</pre>'
         if "image/png" in data:
-            self.files[f"{name}.png"] = base64.b64decode("".join(data["image/png"]))
-            source = f"{self.name}/{name}.png"
-            still = f'<img class="picture" loading="lazy" src="{source}" alt="{text}">'
+            still = self._picture(output, f"{name}.png", text)
         if text.startswith(("Player(", "Playground with")):
             return f'<div class="widget">{still}</div>'
         if "image/png" in data:
@@ -140,7 +174,34 @@ class Lesson:
             return f'<div class="widget">{"".join(data["text/html"])}</div>'
         if "text/markdown" in data:
             return prose("".join(data["text/markdown"]))
-        return f"<pre>{text}</pre>"
+        return still
+
+    def _picture(self, output: Cell, name: str, caption: str) -> str:
+        """Return a picture with its size, so that no text jumps; a tap opens it, to be zoomed."""
+        png = self.files[name] = base64.b64decode("".join(output["data"]["image/png"]))
+        across, down = struct.unpack(">II", png[16:24])
+        width = output["metadata"].get("image/png", {}).get("width", across)
+        size, file = f'width="{width}" height="{down * width // across}"', f"{self.name}/{name}"
+        image = f'<img loading="lazy" src="{file}" {size} alt="{caption}">'
+        return f'<a class="picture" href="{file}" target="_blank">{image}</a>'
+
+
+def cells_of(notebook: Path) -> list[Cell]:
+    """Return the cells of a notebook."""
+    return json.loads(notebook.read_text(encoding="utf-8"))["cells"]
+
+
+def _add_marks(cells: list[Cell], solution: Path) -> None:
+    """Give the checks of a lab what they printed for its solution, of which they tell nothing."""
+    solved = {cell["id"]: cell for cell in cells_of(solution)} if solution.exists() else {}
+    for cell in cells:
+        if cell["cell_type"] == "code" and _source(cell).startswith("check("):
+            outputs = solved.get(cell["id"], cell)["outputs"]
+            cell["outputs"] = [one for one in outputs if one["output_type"] == "stream"]
+
+
+def _anchor(cell: Cell) -> str:
+    return f"cell-{escape(cell['id'])}"
 
 
 def coloured(code: str) -> str:
@@ -157,7 +218,8 @@ def prose(text: str) -> str:
 
     def keep(found: re.Match[str]) -> str:
         shown = "block" if found[1] else "inline"
-        formulas.append(convert(found[1] or found[2], display=shown))
+        formula = convert(found[1] or found[2], display=shown)
+        formulas.append(f'<span class="wide">{formula}</span>' if found[1] else formula)
         return f"formula{len(formulas) - 1}end"
 
     made = markdown2html_mistune(MATHS.sub(keep, text))

@@ -13,12 +13,15 @@ import os
 import sys
 import traceback
 from collections.abc import Sequence
-from contextlib import redirect_stdout
+from contextlib import chdir, redirect_stdout
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from types import ModuleType
 from typing import Any
 
 import dsviz
 from dsviz.errors import DsvizError
+from dsviz.web.needs import needs
 
 Output = dict[str, Any]
 
@@ -62,24 +65,45 @@ class Session:
         self.widgets: dict[str, Any] = {}  # by cell and place, as in "12.0"
         self.boxes: dict[int, tuple[int, tuple[Any, ...]]] = {}  # by id: its cell, what is in it
         self.now = 0
+        self._folder = TemporaryDirectory()  # in which the cells run
 
     def run(self, number: int, source: str | None = None) -> list[Output]:
         """Run a cell, and those that it needs and that have not run; return what it shows.
 
-        `source` replaces the text of the cell, as when its reader has changed it.
+        `source` replaces the text of the cell, as when its reader has changed it. A file that the
+        cell writes is among what it shows.
         """
+        if source is not None:
+            try:
+                self.needs = needs([*self.cells[:number], source, *self.cells[number + 1 :]])
+            except SyntaxError as error:
+                return [{"kind": "error", "text": _sentence(error)}]
+            self.cells[number] = source
         for needed in self.needs[number]:
             if needed not in self.ran:
-                self._execute(needed, self.cells[needed])
-        if source is not None:
-            self.cells[number] = source
-        return self._execute(number, self.cells[number])
+                shown = self._execute(needed, self.cells[needed])
+                if needed not in self.ran:
+                    text = f"This needs a cell above, which fails:\n{shown[-1]['text']}"
+                    return [{"kind": "error", "text": text}]
+        before = self._files()
+        shown = self._execute(number, self.cells[number])
+        written = [file for file, state in self._files().items() if before.get(file) != state]
+        return shown + [{"kind": "file", "name": f.name, "data": f.read_bytes()} for f in written]
+
+    def _files(self) -> dict[Path, int]:
+        """Return the files that cells have written, each with the time of its last change."""
+        files = sorted(Path(self._folder.name).iterdir())
+        return {file: file.stat().st_mtime_ns for file in files if file.is_file()}
+
+    def close(self) -> None:
+        """Remove what the cells have written."""
+        self._folder.cleanup()
 
     def _execute(self, number: int, source: str) -> list[Output]:
         self.now, self.shown, self.text = number, [], io.StringIO()
         self.widgets = {n: one for n, one in self.widgets.items() if not n.startswith(f"{number}.")}
         try:
-            with redirect_stdout(self.text):
+            with redirect_stdout(self.text), chdir(self._folder.name):
                 tree = ast.parse(source)
                 last = (
                     tree.body.pop() if tree.body and isinstance(tree.body[-1], ast.Expr) else None
@@ -144,5 +168,9 @@ def _sentence(error: Exception) -> str:
     """Return what went wrong: a sentence of dsviz, or the end of Python's own report."""
     if isinstance(error, DsvizError):
         return str(error)
+    if isinstance(error, SyntaxError):
+        return f"Line {error.lineno}: {error.msg}\n{(error.text or '').rstrip()}"
+    if isinstance(error, ModuleNotFoundError):
+        return f"There is no {error.name} in this page: check the name, or run this in JupyterLab."
     lines = traceback.format_exception(error)
     return "".join([lines[0], *lines[-2:]]) if len(lines) > 3 else "".join(lines)

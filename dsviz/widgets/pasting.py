@@ -9,14 +9,22 @@ from typing import Any
 
 from dsviz.sim.faults import FAULTS
 
-__all__ = ["named", "runnable"]
+__all__ = ["named", "runnable", "use_names"]
+
+_page_names: dict[str, Any] | None = None
+
+
+def use_names(names: dict[str, Any]) -> None:
+    """Say in which names cells run where no IPython knows: in a page of the web edition."""
+    global _page_names
+    _page_names = names
 
 
 def _names() -> dict[str, Any] | None:
     """Return the names of the notebook itself, None where there is no notebook."""
     python = sys.modules.get("IPython")
     shell = python.get_ipython() if python else None
-    return shell.user_ns if shell else None
+    return shell.user_ns if shell else _page_names
 
 
 def named(thing: Any, needed: bool = False) -> str:

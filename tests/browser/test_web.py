@@ -12,12 +12,29 @@ import pytest
 from browser_support import Watched
 
 ROOT = Path(__file__).parents[2]
-GAME, ADVERSARY = "games/phase-diagrams", "games/adversary"
+GAME, ADVERSARY, PRACTICE = "games/phase-diagrams", "games/adversary", "games/interview-practice"
 LESSONS = ("04-quorum", "05-idempotence", "17-exactly-once")
 PYTHON_SECONDS = 90  # on a machine that is busy with other tests
 
 
 class Quiet(SimpleHTTPRequestHandler):
+    """Knows no .mjs, as nginx. Below /declared/ it says that .gz is compressed, as some do; below
+    /lacking/ it has none."""
+
+    def guess_type(self, path):
+        return "application/octet-stream" if path.endswith(".mjs") else super().guess_type(path)
+
+    def translate_path(self, path):
+        path = path.removeprefix("/declared")
+        return super().translate_path(
+            path if path.endswith(".gz") else path.removeprefix("/lacking")
+        )
+
+    def end_headers(self):
+        if self.path.startswith("/declared/") and self.path.endswith(".gz"):
+            self.send_header("Content-Encoding", "gzip")
+        super().end_headers()
+
     def log_message(self, *_):
         """Say nothing of each file that is served."""
 
@@ -33,7 +50,7 @@ def site(tmp_path_factory):
         "-m",
         "dsviz.web",
         str(folder),
-        *(f"course/{one}" for one in (*LESSONS, GAME, ADVERSARY)),
+        *(f"course/{one}" for one in (*LESSONS, GAME, ADVERSARY, PRACTICE)),
     ]
     subprocess.run(command, cwd=ROOT, check=True, timeout=200)
     with ThreadingHTTPServer(("127.0.0.1", 0), partial(Quiet, directory=folder)) as server:
@@ -47,12 +64,13 @@ def read(site, chromium):
     """Open a lesson; in the end nothing was asked of any other address."""
     elsewhere, errors = [], []
     context = chromium.new_context(viewport={"width": 1200, "height": 900})
+    context.set_default_timeout(PYTHON_SECONDS * 1000)
     page = context.new_page()
     page.on("request", lambda one: elsewhere.append(one.url))
     page.on("pageerror", lambda error: errors.append(str(error)))
 
-    def opened(lesson):
-        page.goto(f"{site}/course/{lesson}.html")
+    def opened(lesson, below=""):
+        page.goto(f"{site}{below}/course/{lesson}.html")
         return page
 
     yield opened
@@ -71,6 +89,31 @@ def cell(page, text):
     return page.locator(".cell").filter(has=page.locator(".code", has_text=text)).first
 
 
+def run_instead(page, code):
+    """Run code in the place of the first cell, and return that."""
+    place = page.locator(".cell").first
+    if not place.locator("textarea").count():
+        place.locator("details").evaluate("code => { code.open = true; }")
+        place.get_by_role("button", name="Change the code").click()
+    place.locator("textarea").fill(code)
+    place.get_by_role("button", name="Run").click()
+    return place
+
+
+def copied_address(player):
+    player.root.evaluate(
+        "() => { navigator.clipboard.writeText = async (t) => { self.copied = t; }; }"
+    )
+    player.button("copy link").click()
+    return player.root.evaluate("() => self.copied")
+
+
+def open_as_somebody_else(page, address):
+    page.evaluate("localStorage.clear()")
+    page.goto("about:blank")
+    page.goto(address)
+
+
 def test_a_fault_is_injected_and_a_second_future_opened(read):
     page = read("04-quorum")
     place = cell(page, 'title="R = W = 2"')
@@ -78,12 +121,19 @@ def test_a_fault_is_injected_and_a_second_future_opened(read):
     place.get_by_role("button", name="Show what happens").click()
     player = Watched(place)
     player.button("play").wait_for()  # without waiting for Python
-    place.locator("[data-prepared='yes']").wait_for(timeout=PYTHON_SECONDS * 1000)  # before a click
+    place.locator("[data-prepared='yes']").wait_for()  # before a click
     player.button("+ what if").click()
     player.root.get_by_role("tab", name="what-if 1").wait_for()
     player.node("r1").click()
     player.menu_item("Crash").click()
     player.root.get_by_role("tab", name="crash r1").wait_for()
+    player.button("why …").click()
+    player.root.locator(".ds-menu .ds-item button").first.click()
+    player.root.locator(".ds-why .ds-step").first.wait_for()
+    # The line below the player runs in a cell.
+    line = player.root.locator(".ds-line code").first.inner_text()
+    other = run_instead(page, f"{line}\nprint('pasted')")
+    other.locator("pre.text", has_text="pasted").wait_for()
 
 
 def test_a_prediction_is_kept_and_compared(read):
@@ -92,23 +142,53 @@ def test_a_prediction_is_kept_and_compared(read):
     asked.scroll_into_view_if_needed()
     asked.locator("input").fill("12")
     asked.get_by_role("button", name="Keep my prediction").click()
-    asked.locator(".dk-said", has_text="Kept: 12 records").wait_for(timeout=PYTHON_SECONDS * 1000)
+    asked.locator(".dk-said", has_text="Kept: 12 records").wait_for()
     page.reload()
     asked.scroll_into_view_if_needed()
-    asked.locator(".dk-said", has_text="Kept: 12 records").wait_for(timeout=PYTHON_SECONDS * 1000)
+    asked.locator(".dk-said", has_text="Kept: 12 records").wait_for()
     shown = cell(page, "crashed = runs.hole")
     shown.get_by_role("button", name="Show what happens").click()
-    shown.get_by_text("You predicted 12 records").wait_for(timeout=PYTHON_SECONDS * 1000)
+    shown.get_by_text("You predicted 12 records").wait_for()
+
+
+def test_a_prediction_that_comes_late_is_compared(read):
+    page = read("17-exactly-once")
+    shown, asked = cell(page, "crashed = runs.hole"), cell(page, "have two results?")
+    shown.get_by_role("button", name="Show what happens").click()
+    shown.get_by_text("You have not predicted yet").wait_for()
+    asked.scroll_into_view_if_needed()
+    asked.locator("input").fill("12")
+    asked.get_by_role("button", name="Keep my prediction").click()
+    shown.get_by_text("You predicted 12 records").wait_for()
+
+
+def test_quiz_and_missions_are_kept_and_the_map_knows(read, site):
+    page = read("04-quorum")
+    quiz, play = cell(page, 'quiz("'), cell(page, "Playground(")
+    quiz.scroll_into_view_if_needed()
+    quiz.get_by_role("button", name="a) 1", exact=True).click()
+    quiz.get_by_text("1 of 5 right").wait_for()
+    play.scroll_into_view_if_needed()
+    for name, value in (("N", 5), ("R", 3), ("W", 3)):
+        play.get_by_label(f"{name}, typed", exact=True).fill(str(value))
+        page.keyboard.press("Enter")
+        play.locator(".ds-player", has_text=f"{name}={value}").wait_for()
+    play.get_by_text("1 of 5 done").wait_for()
+    address = copied_address(Watched(play))
+    page.reload()
+    for place, kept in ((quiz, "1 of 5 right"), (play, "1 of 5 done")):
+        place.scroll_into_view_if_needed()
+        place.get_by_text(kept).wait_for()
+    page.goto(site)
+    page.get_by_role("button", name="04 Quorum, 7 % done").click()
+    page.get_by_text("quiz 1 of 5").wait_for()
+    open_as_somebody_else(page, address)
+    play.locator(".ds-player", has_text="N=5 R=3 W=3").wait_for()
 
 
 def keep_answer(page, name):
-    place = page.locator(".cell").first
-    if not place.locator("textarea").count():
-        place.get_by_role("button", name="Change the code").click()
     code = f"from dsviz import answers\nanswers.keep({name!r}, 1)\nprint({name!r})"
-    place.locator("textarea").fill(code)
-    place.get_by_role("button", name="Run").click()
-    place.locator("pre.text", has_text=name).wait_for(timeout=PYTHON_SECONDS * 1000)
+    run_instead(page, code).locator("pre.text", has_text=name).wait_for()
 
 
 def test_two_open_lessons_keep_each_others_answers(read, site):
@@ -135,13 +215,28 @@ def test_python_runs_in_a_browser_without_storage_and_idle_callbacks(read):
     assert "allow this site to store data" in page.locator("#python").inner_text()
 
 
-def test_code_is_changed_and_run(read):
-    page = read("05-idempotence")
-    place = page.locator(".cell").first
-    place.get_by_role("button", name="Change the code").click()
-    place.locator("textarea").fill("print(6 * 7)")
-    place.get_by_role("button", name="Run").click()
-    place.locator("pre.text", has_text="42").wait_for(timeout=PYTHON_SECONDS * 1000)
+def test_code_is_changed_and_run_also_where_the_server_declares_gzip(read):
+    page = read("05-idempotence", below="/declared")
+    run_instead(page, "print(6 * 7)").locator("pre.text", has_text="42").wait_for()
+
+
+def test_python_that_cannot_be_loaded_is_said(site, chromium):
+    with chromium.new_context() as context:
+        page = context.new_page()
+        page.goto(f"{site}/lacking/course/05-idempotence.html")
+        run_instead(page, "1")
+        page.locator("#python", has_text="load this page again").wait_for()
+
+
+def test_a_long_run_is_stopped_and_its_code_kept(read):
+    page, code = read("05-idempotence"), "import time\ntime.sleep(20)"
+    place = run_instead(page, code)
+    page.get_by_role("button", name="Stop").click()
+    place.get_by_text("Your code is kept").wait_for()
+    assert place.locator("textarea").input_value() == code
+    place.get_by_role("button", name="Back to the lesson's code").click()
+    place.get_by_text("Your code is kept").wait_for(state="hidden")
+    assert "from dsviz import" in place.locator("textarea").input_value()
 
 
 def test_a_phase_diagram_opens_the_run_of_a_cell(read):
@@ -151,13 +246,57 @@ def test_a_phase_diagram_opens_the_run_of_a_cell(read):
     place.get_by_role("button", name="Show what happens").click()
     place.locator(".ds-player", has_text="R = 1").wait_for()
     place.locator("[aria-label^='R 5, W 1']").click()
-    place.locator(".ds-player", has_text="R = 5").wait_for(timeout=PYTHON_SECONDS * 1000)
+    place.locator(".ds-player", has_text="R = 5").wait_for()
+    player = Watched(place)
+    player.button("+ what if").click()
+    player.root.get_by_role("tab", name="what-if 1").wait_for()
+    open_as_somebody_else(page, copied_address(player))
+    place.locator(".ds-player", has_text="R = 5").get_by_role("tab", name="what-if 1").wait_for()
 
 
-def test_a_challenge_says_what_to_do(read):
-    place = cell(read(ADVERSARY), 'adversary("04-quorum")')
+def test_a_lesson_leads_to_its_challenge(read):
+    page = read("04-quorum")
+    page.get_by_role("link", name="adversary").click()
+    cell(page, 'adversary("04-quorum")').locator(".ds-task", has_text="At most 3 faults").wait_for()
+
+
+def test_a_score_is_kept_and_its_address_plays(read):
+    page = read(ADVERSARY)
+    place = page.locator("#cell-play-02")
     place.scroll_into_view_if_needed()
-    place.locator(".ds-task", has_text="At most 3 faults").wait_for()
+    player = Watched(place)
+    for at, fault in ((1000, "Crash"), (1100, "Restart")):
+        player.root.locator(".ds-scrub").fill(str(at))
+        player.node("sink").click()
+        player.menu_item(fault).click()
+        player.root.locator(".ds-chip", has_text=fault.lower()).wait_for()
+    place.get_by_text("Broken with 1 fault").wait_for()
+    address = copied_address(player)
+    page.reload()
+    place.scroll_into_view_if_needed()
+    place.get_by_text("Your best: 1 fault").wait_for()
+    open_as_somebody_else(page, address)
+    place.get_by_text("Broken with 1 fault").wait_for()
+    place.locator(".ds-caption", has_text="sink restarts").wait_for()
+    assert page.evaluate("localStorage.getItem('dsviz.answers')") is None
+    page.evaluate("address => { location.href = address; }", address[:-40])
+    place.get_by_text("a part of it is missing").wait_for()
+    page.evaluate("location.hash = 'cell=play-99&link=dsviz1.x'")
+    page.locator("#python", has_text="copy all of it").wait_for()
+
+
+def test_the_cards_for_anki_are_downloaded(read):
+    page = read(PRACTICE)
+
+    def lines_of(name):
+        with page.expect_download() as download:
+            page.get_by_role("link", name=f"Download {name}").click()
+        lines = download.value.path().read_text(encoding="utf-8").splitlines()
+        return sum(not line.startswith("#") for line in lines)
+
+    assert lines_of("interview-cards.txt") == 120
+    run_instead(page, "from dsviz.lesson import anki_cards\nanki_cards('mine.txt', '04-quorum')")
+    assert lines_of("mine.txt") == 6
 
 
 def test_text_reads_on_a_phone(site, chromium):
@@ -168,3 +307,15 @@ def test_text_reads_on_a_phone(site, chromium):
         assert page.evaluate("document.documentElement.scrollWidth") <= 390
         assert page.locator("h1").inner_text().startswith(lesson[:2])
     context.close()
+
+
+def test_a_phone_shows_the_whole_diagram_and_the_buttons_beside_the_cluster(read):
+    page = read(GAME)
+    page.set_viewport_size({"width": 360, "height": 740})
+    place = page.locator("#cell-election-run")
+    place.get_by_role("button", name="Show what happens").click()
+    player = Watched(place)
+    assert place.locator(".dk-field-of-cells").evaluate("it => it.scrollWidth <= it.clientWidth")
+    player.root.evaluate("root => root.scrollIntoView()")
+    assert player.button("play").bounding_box()["y"] < 700
+    assert page.evaluate("document.documentElement.scrollWidth") <= 360

@@ -3,7 +3,8 @@
 const KEY = "dsviz.answers";
 let copy = {};
 
-function stored() {
+/** Return the answers of all pages. */
+export function storedAnswers() {
   try {
     return { ...JSON.parse(localStorage.getItem(KEY)) };
   } catch {
@@ -13,13 +14,13 @@ function stored() {
 
 /** Return what Python starts with, as JSON. */
 export function loadAnswers() {
-  copy = stored();
+  copy = storedAnswers();
   return JSON.stringify(copy);
 }
 
 /** Store only what this page has changed: others have answers too. Return whether that worked. */
 export function keepAnswers(text) {
-  const [now, all] = [JSON.parse(text), stored()];
+  const [now, all] = [JSON.parse(text), storedAnswers()];
   for (const name of Object.keys({ ...copy, ...now })) {
     if (JSON.stringify(copy[name]) !== JSON.stringify(now[name])) all[name] = now[name];
   }

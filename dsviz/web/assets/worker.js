@@ -1,22 +1,32 @@
 // Python in the page: loads Pyodide from beside this file, and runs the cells of one notebook.
 
-import { loadPyodide } from "./pyodide/pyodide.mjs";
+import createPyodideModule from "./pyodide/pyodide.asm.js";
+import { loadPyodide } from "./pyodide/pyodide.js";
 
-// The largest file is stored compressed, so that it is small on servers that do not compress.
-const plain = self.fetch.bind(self);
-self.fetch = async (address, options) => {
-  if (!String(address).endsWith(".wasm")) return plain(address, options);
-  const found = await plain(`${address}.gz`, options);
-  const body = found.body.pipeThrough(new DecompressionStream("gzip"));
-  return new Response(body, { status: found.status, headers: { "Content-Type": "application/wasm" } });
-};
+const plainFetch = self.fetch.bind(self);
+
+async function bytesOf(name) {
+  const found = await plainFetch(new URL(name, import.meta.url));
+  if (!found.ok) throw new Error(`${name}: ${found.status}`);
+  return new Uint8Array(await found.arrayBuffer());
+}
+
+/** The largest file is stored compressed, so that it is small on servers that do not compress.
+    Some servers declare that, and then the browser has unpacked it already. */
+function asWasm(bytes) {
+  const stream = new Blob([bytes]).stream();
+  const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
+  const body = isGzip ? stream.pipeThrough(new DecompressionStream("gzip")) : stream;
+  return new Response(body, { headers: { "Content-Type": "application/wasm" } });
+}
 
 let page;
 
 async function start({ lesson, answers }) {
-  const folder = new URL(".", import.meta.url).href;
-  const python = await loadPyodide({ indexURL: `${folder}pyodide/` });
-  const course = await (await plain(`${folder}course.zip`)).arrayBuffer();
+  const [wasm, archive] = ["pyodide/pyodide.asm.wasm.gz", "course.zip"].map(bytesOf);
+  self.fetch = (address, options) => (String(address).endsWith(".wasm") ? wasm.then(asWasm) : plainFetch(address, options));
+  const loading = loadPyodide({ indexURL: new URL("pyodide/", import.meta.url).href, createPyodideModule });
+  const [python, course] = await Promise.all([loading, archive, wasm]); // without it Pyodide waits for ever
   python.unpackArchive(course, "zip", { extractDir: "/course" });
   python.runPython("import sys; sys.path[:0] = ['/course/stand_ins', '/course']");
   const { Page } = python.pyimport("dsviz.web.browser");
@@ -31,8 +41,8 @@ function plainData(proxy) {
 const WORK = {
   start,
   run: ({ cell, source }) => plainData(page.run(cell, source)),
-  progress: () => plainData(page.progress()),
-  prepare: ({ name }) => page.prepare(name),
+  progress: ({ answers }) => plainData(page.progress(answers)),
+  prepare: ({ cell }) => page.prepare(cell),
   hear: ({ name, content }) => page.hear(name, JSON.stringify(content)),
 };
 

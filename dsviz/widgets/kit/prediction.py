@@ -136,6 +136,12 @@ class Outcome(Kit):
         self.predicted = _legible(answer(name))
         super().__init__()
 
+    def refresh(self) -> None:
+        """Draw again, with a prediction that was missing and has been made since."""
+        if self.predicted is None:
+            self.predicted = _legible(answer(self.name))
+        super().refresh()
+
     @property
     def right(self) -> bool | None:
         """Whether a choice was right; None for numbers, points, and without a prediction."""

@@ -67,7 +67,7 @@ class Controls {
     const { player } = this;
     const link = `${player.view.links[player.active]}@${Number(player.t.toFixed(3))}`;
     const page = player.hooks.send ? "" : window.location.href.split("#")[0];
-    copyText(page ? `${page}#${link}` : link, player.root);
+    copyText(page ? `${page}#${link}` : player.hooks.addressOf?.(link) ?? link, player.root);
     player.root.dataset.link = link;
     this.linkButton.replaceChildren(h("span", {}, "✓"), "copied");
     setTimeout(() => this.linkButton.replaceChildren(icon("chain"), "copy link"), 1400);

@@ -60,7 +60,8 @@ function reader(model) {
 
 function render({ model, el }) {
   const read = reader(model);
-  const mounted = mount(el, read(), { send: (message, done) => sendTo(model, message, done) });
+  const { addressOf } = model; // only in the web edition
+  const mounted = mount(el, read(), { send: (message, done) => sendTo(model, message, done), addressOf });
   const changed = () => mounted.update(read());
   const tasked = () => mounted.player.tasks.fill(model.get("_tasks"));
   tasked();

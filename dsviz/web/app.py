@@ -1,0 +1,119 @@
+"""What all pages of the web edition share: scripts, Pyodide, and the package as an archive."""
+
+from __future__ import annotations
+
+import gzip
+import io
+import shutil
+import subprocess
+import tarfile
+import tempfile
+import zipfile
+from collections.abc import Iterable
+from importlib import import_module, metadata
+from pathlib import Path
+
+import dsviz
+from dsviz.errors import DsvizError
+
+HERE, PACKAGE = Path(__file__).parent, Path(dsviz.__file__).parent
+ROOT = PACKAGE.parent
+PYODIDE = "314.0.8"  # Python 3.14, as the npm package `pyodide`
+CORE = (
+    "pyodide.mjs",
+    "pyodide.asm.mjs",
+    "pyodide.asm.wasm",
+    "python_stdlib.zip",
+    "pyodide-lock.json",
+)
+#: Parts of the package that no page needs: judges, servers, and what only builds notebooks.
+LEFT_OUT = (
+    "engines",
+    "grading",
+    "classroom",
+    "authoring",
+    "lab",
+    "stand_ins",
+    "assets",
+    "__pycache__",
+)
+LIBRARIES = ("traitlets", "tqdm")  # pure Python, and all that a page needs besides
+
+
+def write_app(folder: Path) -> float:
+    """Write what all pages share, and return the megabytes that a reader loads for Python."""
+    shutil.copytree(HERE / "assets", folder)
+    (folder / "course.zip").write_bytes(_course())
+    (folder / "licenses.txt").write_text(_licenses(), encoding="utf-8")
+    core = folder / "pyodide"
+    core.mkdir()
+    with tarfile.open(_pyodide()) as package:
+        for name in CORE:
+            file = package.extractfile(f"package/{name}")
+            assert file is not None
+            # A browser refuses a module of unknown type, and nginx does not know .mjs.
+            (core / name.replace(".mjs", ".js")).write_bytes(file.read())
+    wasm = core / "pyodide.asm.wasm"
+    wasm.with_suffix(".wasm.gz").write_bytes(gzip.compress(wasm.read_bytes(), 9, mtime=0))
+    wasm.unlink()
+    loaded = [folder / "course.zip", *core.iterdir()]
+    return sum(file.stat().st_size for file in loaded) / 1e6
+
+
+def _licenses() -> str:
+    """Return the terms of what a site passes on to its readers."""
+    parts = [
+        (ROOT / "LICENSE").read_text(encoding="utf-8"),
+        f"Pyodide {PYODIDE}: Mozilla Public License 2.0, https://github.com/pyodide/pyodide\n"
+        "It contains Python: https://docs.python.org/3/license.html\n",
+    ]
+    for library in LIBRARIES:
+        files = [file for file in metadata.files(library) or () if file.name.startswith("LICEN")]
+        texts = (file.read_text(encoding="utf-8") for file in files)
+        parts.append("\n\n".join([f"{library} {metadata.version(library)}", *texts]))
+    return f"\n{'-' * 80}\n\n".join(parts)
+
+
+def _pyodide() -> Path:
+    """Return the npm package, fetched the first time."""
+    kept = ROOT / "build" / f"pyodide-{PYODIDE}.tgz"
+    if not kept.exists():
+        npm = shutil.which("npm")
+        if npm is None:
+            raise DsvizError("The web edition needs npm, once, to fetch Pyodide: install Node.js.")
+        kept.parent.mkdir(exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=kept.parent) as scratch:
+            command = [npm, "pack", f"pyodide@{PYODIDE}", "--silent"]
+            done = subprocess.run(command, cwd=scratch, capture_output=True, text=True, check=False)
+            if done.returncode:
+                raise DsvizError(f"npm could not fetch Pyodide: {done.stderr.strip()[-300:]}")
+            next(Path(scratch).glob("*.tgz")).replace(kept)
+    return kept
+
+
+def _course() -> bytes:
+    """Return the package and the libraries that it needs in a page, as one archive."""
+    made = io.BytesIO()
+    with zipfile.ZipFile(made, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as archive:
+        for name, file in sorted(_files()):
+            archive.writestr(
+                zipfile.ZipInfo(name, (2026, 1, 1, 0, 0, 0)),
+                file.read_bytes(),
+                zipfile.ZIP_DEFLATED,
+            )
+    return made.getvalue()
+
+
+def _files() -> Iterable[tuple[str, Path]]:
+    for file in PACKAGE.rglob("*"):
+        parts = file.relative_to(PACKAGE).parts
+        wanted = file.suffix in (".py", ".js", ".css", ".toml", ".json") and file.stem != "lab"
+        if wanted and not {*parts} & {*LEFT_OUT}:
+            yield "/".join(("dsviz", *parts)), file
+    for file in (HERE / "stand_ins").glob("*.py"):
+        yield f"stand_ins/{file.name}", file
+    for library in LIBRARIES:
+        root = Path(str(import_module(library).__file__)).parent
+        for file in root.rglob("*.py"):
+            if "tests" not in file.parts:
+                yield "/".join((library, *file.relative_to(root).parts)), file

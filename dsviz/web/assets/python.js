@@ -1,0 +1,80 @@
+// The page's side of Python, which runs in a worker: starts it, asks it, and says when it is busy.
+
+import { keepAnswers, loadAnswers } from "./answers.js";
+import { showProblem, showStatus } from "./notice.js";
+
+const PATIENCE_MS = 1000; // after which a reader who waits is told why
+const NOT_STARTED = "Python could not be loaded, so there are no new runs: check the connection, and load this page again.";
+
+export const lesson = JSON.parse(document.getElementById("lesson").textContent);
+
+const asked = new Map();
+const listeners = [];
+let [worker, ready, count, waiting, patience] = [null, null, 0, 0, 0];
+
+export const isStarted = () => ready !== null;
+
+/** Call `listener` with all that Python says without being asked. */
+export function listen(listener) {
+  listeners.push(listener);
+}
+
+async function start() {
+  showStatus(`Loading Python, ${lesson.megabytes} MB, once …`);
+  try {
+    worker = new Worker(new URL("worker.js", import.meta.url), { type: "module" });
+    worker.onmessage = ({ data }) => heard(data);
+    const broken = new Promise((_, fail) => worker.addEventListener("error", fail));
+    await Promise.race([broken, post("start", { lesson: JSON.stringify(lesson), answers: loadAnswers() })]);
+    document.documentElement.dataset.python = "ready";
+  } catch (cause) {
+    console.error(cause);
+    throw new Error(NOT_STARTED);
+  } finally {
+    showStatus();
+  }
+}
+
+function post(what, more) {
+  count += 1;
+  const id = count;
+  worker.postMessage({ id, do: what, ...more });
+  return new Promise((done, fail) => asked.set(id, { done, fail }));
+}
+
+/** Start Python, unless that has been done. */
+export function startPython() {
+  return (ready ??= start());
+}
+
+/** Let Python do one of the things that worker.js lists, and return the result. */
+export async function ask(what, more = {}) {
+  await startPython();
+  return post(what, more);
+}
+
+/** Do `work`, for which the reader waits. Python in a worker cannot be interrupted without headers
+    that few servers send: so Stop loads the page again, which keeps answers and changed code. */
+export async function awaited(work) {
+  await startPython();
+  if (!waiting) patience = setTimeout(() => showStatus("Python is working …", () => location.reload()), PATIENCE_MS);
+  waiting += 1;
+  try {
+    return await work();
+  } finally {
+    waiting -= 1;
+    if (!waiting) {
+      clearTimeout(patience);
+      showStatus();
+    }
+  }
+}
+
+function heard(data) {
+  if (data.answers && !keepAnswers(data.answers)) showProblem("Your answers last until you leave this page: allow this site to store data to keep them.");
+  if (!data.done) return listeners.forEach((listener) => listener(data));
+  const { done, fail } = asked.get(data.done);
+  asked.delete(data.done);
+  if (data.error === undefined) done(data.result);
+  else fail(new Error(data.error));
+}

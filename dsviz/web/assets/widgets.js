@@ -1,0 +1,105 @@
+// Widgets in the page: first from their stored state, then joined to their twins in Python.
+// The element that holds one is its place; `data-name` is its cell and its number there: "12.0".
+
+import { addressOf } from "./address.js";
+import { storedAnswers } from "./answers.js";
+import { Model } from "./model.js";
+import { showProblem } from "./notice.js";
+import { ask, awaited, listen } from "./python.js";
+
+const modules = new Map();
+const placeOf = (name) => document.querySelector(`[data-name="${name}"]`);
+
+async function fetched(address) {
+  const found = await fetch(address).catch(() => null);
+  if (!found?.ok) throw new Error("A part of this page could not be loaded: check the connection, and load it again.");
+  return found;
+}
+
+async function load({ module, esm, css }) {
+  const stored = (ending) => new URL(`widgets/${module}.${ending}`, import.meta.url);
+  const textContent = css ?? (await (await fetched(stored("css"))).text());
+  document.head.append(Object.assign(document.createElement("style"), { textContent }));
+  return import(esm ? URL.createObjectURL(new Blob([esm], { type: "text/javascript" })) : stored("js"));
+}
+
+async function mount(place, output) {
+  const model = new Model(output.state, (content) => send(place, content).catch((error) => showProblem(error.message)));
+  model.addressOf = (link) => addressOf(place, link);
+  place.model = model;
+  place.dataset.name = output.name;
+  if (!modules.has(output.module)) modules.set(output.module, load(output));
+  const widget = (await modules.get(output.module)).default;
+  place.replaceChildren();
+  place.classList.add("live");
+  place.leave = widget.render({ model, el: place });
+}
+
+/** Show a widget that Python has just made, in a new place, which `put` puts into the page. */
+export function mountNew(output, put) {
+  const place = Object.assign(document.createElement("div"), { className: "widget" });
+  place.dataset.prepared = "yes";
+  put(place);
+  return mount(place, output);
+}
+
+/** Show the widgets of a cell as they are stored; all of them, as one may change the other. */
+export function mountStored(cell) {
+  const one = async (place) => mount(place, await (await fetched(place.dataset.state)).json());
+  return (cell.mounted ??= Promise.all([...cell.querySelectorAll(".widget[data-state]")].map(one)));
+}
+
+/** Let Python make the widgets of a cell, so that they can be clicked. */
+export function prepare(cell) {
+  return (cell.prepared ??= (async () => {
+    await mountStored(cell);
+    const problem = await ask("prepare", { cell: Number(cell.dataset.cell) });
+    if (problem) {
+      cell.prepared = null; // the reader may mend the code
+      throw new Error(problem);
+    }
+    for (const place of cell.querySelectorAll(".widget")) place.dataset.prepared = "yes";
+  })());
+}
+
+/** Do what a click on a widget asks for. */
+export async function send(place, content) {
+  if (place === mapPlace()) return changeMap({ chosen: content.number });
+  const cell = place.closest(".cell");
+  await awaited(async () => {
+    await prepare(cell);
+    await ask("hear", { name: place.dataset.name, content });
+  });
+}
+
+listen(({ made, changed, state, gone, new: outputs }) => {
+  if (made) placeOf(made)?.model.takeIfOther(state);
+  if (changed) placeOf(changed)?.model.take(state);
+  if (!gone) return;
+  const old = gone.map(placeOf).filter(Boolean);
+  for (const output of outputs) mountNew(output, (place) => old[0]?.before(place));
+  for (const place of old) {
+    place.leave?.();
+    place.remove();
+  }
+});
+
+// The map has no twin in Python: all that it can show is in its first state, but for the progress.
+
+export const mapPlace = () => document.querySelector(".dk-map")?.closest(".widget");
+
+function changeMap(changes) {
+  const { model } = mapPlace();
+  model.take({ _view: { ...model.get("_view"), ...changes } });
+}
+
+/** Show on the map how far the reader is, in this page and in all others. */
+export async function showProgress() {
+  const answers = JSON.stringify(storedAnswers());
+  if (!mapPlace() || answers === "{}") return;
+  const done = await ask("progress", { answers });
+  const concepts = mapPlace().model.get("_view").concepts.map((one) => ({ ...one, ...done[one.slug] }));
+  const open = concepts.filter((one) => one.share < 1);
+  const next = open.find(({ after }) => !open.some((one) => after.includes(one.number)));
+  changeMap({ concepts, next: next?.number });
+}
