@@ -16,6 +16,7 @@ from benchmarks.player import player
 from benchmarks.searching import hunts, searches
 from benchmarks.simulating import memory, simulators
 from benchmarks.table import Row, printed, store
+from benchmarks.web import web
 
 BUILD = Path(__file__).resolve().parents[1] / "build"
 #: The parts by name: (quick, pairs, with peers) -> rows.
@@ -28,6 +29,7 @@ PARTS: dict[str, Callable[[bool, int, bool], list[Row]]] = {
     "exhaust": lambda quick, pairs, peers: searches(quick),
     "pictures": lambda quick, pairs, peers: pictures(quick),
     "player": lambda quick, pairs, peers: player(quick),
+    "web": lambda quick, pairs, peers: web(quick),
     "grading": lambda quick, pairs, peers: classes(10 if quick else 40, peers),
     "growth": lambda quick, pairs, peers: growth(quick, pairs),
 }

@@ -21,7 +21,8 @@ def bench(tmp_path_factory: pytest.TempPathFactory) -> tuple[str, list[dict], Pa
     folder = tmp_path_factory.mktemp("bench")
     out = folder / "bench.json"
     command = [sys.executable, "-m", "benchmarks", "--quick", "--ours-only", "--out", str(out)]
-    command += [part for part in PARTS if part not in ("player", "grading")]  # a browser, classes
+    apart = ("player", "web", "grading")  # a browser, classes
+    command += [part for part in PARTS if part not in apart]
     run = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=120)
     assert run.returncode == 0, run.stderr
     return run.stdout, json.loads(out.read_text(encoding="utf-8")), folder
