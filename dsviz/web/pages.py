@@ -20,6 +20,7 @@ from dsviz.web.app import ROOT
 from dsviz.web.needs import needs
 from dsviz.web.session import Output, Session
 from dsviz.widgets.adversary import challenges
+from dsviz.widgets.player import Player
 
 Cell = dict[str, Any]
 
@@ -157,7 +158,8 @@ class Lesson:
         kept["state"] = output["widget"].get_state()
         file = f"{output['name']}.json"
         self.files[file] = json.dumps(kept, default=_bytes, separators=(",", ":")).encode()
-        return f'class="widget" data-state="{self.name}/{file}"'
+        kind = "widget player" if isinstance(output["widget"], Player) else "widget"
+        return f'class="{kind}" data-state="{self.name}/{file}"'
 
     def _stored(self, output: Cell, name: str) -> str:
         data = output.get("data", {})
