@@ -103,7 +103,7 @@ function station(kit, one) {
     {
       type: "button",
       className: "dk-station",
-      style: `left: ${x}%; top: ${y}px; --share: ${one.share}; --row: ${one.row}`,
+      style: `left: ${x}%; top: ${y}px; --share: ${one.share}; order: ${one.row}`,
       "data-state": state,
       "data-near": String(needed || leads),
       "aria-pressed": String(one.number === chosen),
