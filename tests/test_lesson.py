@@ -485,11 +485,12 @@ def test_the_kit_takes_its_colours_from_the_one_theme():
     assert strays(css) == []
     assert strays("a { color: #fff } b { color: var(--ds-blu) }") == ["#fff", "--ds-blu"]
     assert all(line.startswith((".ds-kit", ".dk-live")) for line in selectors(css))
+    assert selectors("@media (width < 9px) {\n a { top: 0 }\n b { top: 0 }\n}") == ["a", "b"]
 
 
 def selectors(css):
     """Return the selectors of a style sheet."""
-    plain = re.sub(r"/\*.*?\*/|\{[^}]*\}", "", css, flags=re.DOTALL)
+    plain = re.sub(r"/\*.*?\*/|@media[^{]*\{|\{[^}]*\}|\}", "", css, flags=re.DOTALL)
     return [part.strip() for part in re.split(r"[,\n]+", plain) if part.strip()]
 
 
