@@ -101,25 +101,28 @@ def _of_the_tests() -> ModuleType:
 
 
 @contextmanager
-def _lab() -> Iterator[Any]:
+def _chromium() -> Iterator[Any]:
     from playwright.sync_api import sync_playwright
 
+    names = ("chromium", "chromium-browser", "google-chrome")
+    program = next(filter(None, map(shutil.which, names)))
+    flags = [*_of_the_tests().CHROMIUM_FLAGS, "--no-sandbox"]
+    with sync_playwright() as started:
+        yield started.chromium.launch(executable_path=program, args=flags)
+
+
+@contextmanager
+def _lab() -> Iterator[Any]:
     tests = _of_the_tests()
-    program = next(
-        filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome")))
-    )
-    with tempfile.TemporaryDirectory(prefix="dsviz-bench-") as folder, sync_playwright() as started:
+    with tempfile.TemporaryDirectory(prefix="dsviz-bench-") as folder, _chromium() as browser:
         lab = tests.Lab(Path(folder))
-        browser = started.chromium.launch(
-            executable_path=program, args=[*tests.CHROMIUM_FLAGS, "--no-sandbox"]
-        )
         count = 0
 
         def open_page(cell: str) -> Any:
             nonlocal count
             count += 1
             name = f"bench-{count}.ipynb"
-            tests._write(lab.folder / name, [cell])
+            (lab.folder / name).write_text(tests._of_cells([cell]), encoding="utf-8")
             page = browser.new_context(viewport={"width": 1280, "height": 1000}).new_page()
             address = f"{lab.url}/lab/workspaces/{name[:-6]}/tree/{name}?token={tests.TOKEN}&reset"
             page.goto(address)

@@ -8,7 +8,6 @@ at another moment, these are spread over the run, and the very first click is am
 
 from __future__ import annotations
 
-import shutil
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -18,7 +17,7 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from statistics import median
 from typing import Any
 
-from benchmarks.player import ROOT, _missing, _of_the_tests
+from benchmarks.player import ROOT, _chromium, _missing
 from benchmarks.table import Row, reaching
 
 SITE = ROOT / "build" / "site"
@@ -116,14 +115,3 @@ def served() -> Iterator[str]:
             yield f"http://127.0.0.1:{server.server_port}"
         finally:
             server.shutdown()
-
-
-@contextmanager
-def _chromium() -> Iterator[Any]:
-    from playwright.sync_api import sync_playwright
-
-    names = ("chromium", "chromium-browser", "google-chrome")
-    program = next(filter(None, map(shutil.which, names)))
-    flags = [*_of_the_tests().CHROMIUM_FLAGS, "--no-sandbox"]
-    with sync_playwright() as started:
-        yield started.chromium.launch(executable_path=program, args=flags)

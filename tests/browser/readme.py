@@ -7,7 +7,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from conftest import CHROMIUM_FLAGS, ROOT, TOKEN, Lab, _run_all, _write, set_theme
+from conftest import CHROMIUM_FLAGS, ROOT, TOKEN, Lab, _of_cells, _run_all, set_theme
 from PIL import Image
 from playwright.sync_api import sync_playwright
 
@@ -34,7 +34,7 @@ def main() -> None:
             executable_path=program, args=[*CHROMIUM_FLAGS, "--no-sandbox"]
         )
         try:
-            _write(lab.folder / "readme.ipynb", [CELL])
+            (lab.folder / "readme.ipynb").write_text(_of_cells([CELL]), encoding="utf-8")
             size = {"width": 1180, "height": 1700}
             page = browser.new_page(viewport=size, device_scale_factor=2)
             page.goto(f"{lab.url}/lab/tree/readme.ipynb?token={TOKEN}&reset")
