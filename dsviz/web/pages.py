@@ -65,7 +65,9 @@ class Lesson:
         self.lab = notebook.parent.parent == ROOT / "labs"  # is written and marked in JupyterLab
         if self.lab:
             apart = {*range(len(self.code))}
-            _add_marks(self.cells, ROOT / "solutions" / notebook.relative_to(ROOT / "labs"))
+            _add_recorded_checks(
+                self.cells, ROOT / "solutions" / notebook.relative_to(ROOT / "labs")
+            )
         self.elsewhere = {n for n, above in enumerate(self.needs) if {n, *above} & apart}
         self.session = Session(self.code, self.needs)
         self.files: dict[str, bytes] = {}
@@ -193,7 +195,7 @@ def cells_of(notebook: Path) -> list[Cell]:
     return json.loads(notebook.read_text(encoding="utf-8"))["cells"]
 
 
-def _add_marks(cells: list[Cell], solution: Path) -> None:
+def _add_recorded_checks(cells: list[Cell], solution: Path) -> None:
     """Give the checks of a lab what they printed for its solution, of which they tell nothing."""
     solved = {cell["id"]: cell for cell in cells_of(solution)} if solution.exists() else {}
     for cell in cells:

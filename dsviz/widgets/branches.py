@@ -130,6 +130,12 @@ class Branches:
         left = futures[: future - 1] + futures[future:]
         return State(left, shown - (shown > future), beside - (beside > future), seed)
 
+    def linked(self, opened: dict[str, Any]) -> State:
+        """Take the futures of an opened link. The script stays, so another one becomes a future."""
+        other = [] if opened["script"] == self.script else [opened["script"]]
+        shown, beside = (opened[which] + len(other) for which in ("shown", "beside"))
+        return State([*other, *opened["futures"]], shown, beside, opened["seed"])
+
     def as_scripted(self) -> State:
         """Forget all futures but the script."""
         return State([], 0, 0, self.now.seed)

@@ -158,11 +158,7 @@ class Player(Screen):
         """
         if self._scenario is None:
             raise DsvizError("this player shows a recorded trace; a link needs a scenario")
-        opened = opened_by(link, self._scenario.name)
-        # The script is the player's own: another one becomes the first of the futures.
-        other = [] if opened["script"] == self._branches.script else [opened["script"]]
-        shown, beside = (opened[which] + len(other) for which in ("shown", "beside"))
-        self._become(State([*other, *opened["futures"]], shown, beside, opened["seed"]), "")
+        self._become(self._branches.linked(opened_by(link, self._scenario.name)), "")
 
     def why(self, operation: int, future: int | None = None) -> Why:
         """Explain an operation: what led to its end, and what was missing.

@@ -17,7 +17,7 @@ LESSONS = ("04-quorum", "05-idempotence", "17-exactly-once")
 PYTHON_SECONDS = 90  # on a machine that is busy with other tests
 
 
-class Quiet(SimpleHTTPRequestHandler):
+class AwkwardServer(SimpleHTTPRequestHandler):
     """Knows no .mjs, as nginx. Below /declared/ it says that .gz is compressed, as some do; below
     /lacking/ it has none."""
 
@@ -53,7 +53,7 @@ def site(tmp_path_factory):
         *(f"course/{one}" for one in (*LESSONS, GAME, ADVERSARY, PRACTICE)),
     ]
     subprocess.run(command, cwd=ROOT, check=True, timeout=200)
-    with ThreadingHTTPServer(("127.0.0.1", 0), partial(Quiet, directory=folder)) as server:
+    with ThreadingHTTPServer(("127.0.0.1", 0), partial(AwkwardServer, directory=folder)) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         yield f"http://127.0.0.1:{server.server_port}"
         server.shutdown()
@@ -151,7 +151,7 @@ def test_a_prediction_is_kept_and_compared(read):
     shown.get_by_text("You predicted 12 records").wait_for()
 
 
-def test_a_prediction_that_comes_late_is_compared(read):
+def test_a_prediction_that_comes_late_or_changes_is_compared(read):
     page = read("17-exactly-once")
     shown, asked = cell(page, "crashed = runs.hole"), cell(page, "have two results?")
     shown.get_by_role("button", name="Show what happens").click()
@@ -160,6 +160,9 @@ def test_a_prediction_that_comes_late_is_compared(read):
     asked.locator("input").fill("12")
     asked.get_by_role("button", name="Keep my prediction").click()
     shown.get_by_text("You predicted 12 records").wait_for()
+    asked.locator("input").fill("7")
+    asked.locator(".dk-btn").first.click()
+    shown.get_by_text("You predicted 7 records").wait_for()
 
 
 def test_quiz_and_missions_are_kept_and_the_map_knows(read, site):
@@ -218,6 +221,14 @@ def test_python_runs_in_a_browser_without_storage_and_idle_callbacks(read):
 def test_code_is_changed_and_run_also_where_the_server_declares_gzip(read):
     page = read("05-idempotence", below="/declared")
     run_instead(page, "print(6 * 7)").locator("pre.text", has_text="42").wait_for()
+
+
+def test_a_recording_is_shown_although_code_above_it_was_changed(read):
+    page = read("04-quorum")
+    page.locator(".cell").evaluate_all("all => all.forEach(one => { one.dataset.changed = ''; })")
+    place = page.locator(".cell", has_text="kill e3: ok")
+    place.get_by_role("button", name="Show what happens").click()
+    assert place.get_by_text("kill e3: ok").is_visible()
 
 
 def test_python_that_cannot_be_loaded_is_said(site, chromium):

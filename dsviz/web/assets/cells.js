@@ -1,7 +1,7 @@
 // Code cells: changed, run, and what they show.
 
 import { isChanged } from "./address.js";
-import { ask, awaited, lesson } from "./python.js";
+import { ask, withBusyNotice, lesson } from "./python.js";
 import { mountNew, prepare } from "./widgets.js";
 
 const COLUMNS = /\S {2,}\S/; // printed columns must not be wrapped
@@ -31,7 +31,7 @@ export async function run(cell) {
   button.disabled = true;
   button.textContent = "running …";
   try {
-    const outputs = await awaited(() => ask("run", { cell: Number(cell.dataset.cell), source }));
+    const outputs = await withBusyNotice(() => ask("run", { cell: Number(cell.dataset.cell), source }));
     unfold(cell);
     await show(cell, outputs);
   } finally {
@@ -47,7 +47,8 @@ export function unfold(cell) {
 
 /** Show what was hidden until the reader has thought about it. */
 export async function reveal(cell) {
-  if (isChanged(cell) || cell.querySelector("textarea")) return run(cell); // what is stored is of other code
+  const isRecorded = cell.querySelector(":scope > .told"); // cannot run here, whatever was changed
+  if (!isRecorded && (isChanged(cell) || cell.querySelector("textarea"))) return run(cell); // what is stored is of other code
   unfold(cell);
   if (cell.dataset.kept && cell.querySelector("[data-state]")) await prepare(cell);
 }

@@ -11,7 +11,7 @@ const REST_MS = 300;
 const cells = [...document.querySelectorAll(".cell")];
 
 /** Return a listener that does `work`, and says what went wrong. */
-const telling = (work) => async (...given) => {
+const showingProblems = (work) => async (...given) => {
   try {
     await work(...given);
   } catch (error) {
@@ -43,13 +43,13 @@ async function prepareInView() {
   }
 }
 
-const cameNear = telling(async (cell) => {
+const cameNear = showingProblems(async (cell) => {
   await mountStored(cell);
   if (mayLoad()) await (cell.contains(mapPlace()) ? showProgress() : startPython());
   prepareSoon();
 });
 
-const followAddress = telling(async () => {
+const followAddress = showingProblems(async () => {
   const { cell, link, player, settings, at } = addressed() ?? {};
   if (!cell) return;
   unfold(cell);
@@ -68,7 +68,7 @@ const followAddress = telling(async () => {
 
 const BUTTONS = { run, reveal, restore, change: (cell) => change(cell).focus() };
 
-document.addEventListener("click", telling(({ target }) => target.matches("button") && BUTTONS[target.className]?.(target.closest(".cell"))));
+document.addEventListener("click", showingProblems(({ target }) => target.matches("button") && BUTTONS[target.className]?.(target.closest(".cell"))));
 
 // Widgets link to notebooks. A link is also followed by the middle button, a menu or a long press.
 for (const event of ["pointerdown", "focusin", "click"]) {
@@ -95,5 +95,5 @@ for (const cell of cells) if (cell.querySelector("[data-state]")) watching.obser
 
 addEventListener("scroll", prepareSoon, { passive: true });
 addEventListener("hashchange", followAddress);
-document.addEventListener("visibilitychange", telling(() => !document.hidden && mayLoad() && showProgress()));
+document.addEventListener("visibilitychange", showingProblems(() => !document.hidden && mayLoad() && showProgress()));
 followAddress();

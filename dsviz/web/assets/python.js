@@ -55,7 +55,7 @@ export async function ask(what, more = {}) {
 
 /** Do `work`, for which the reader waits. Python in a worker cannot be interrupted without headers
     that few servers send: so Stop loads the page again, which keeps answers and changed code. */
-export async function awaited(work) {
+export async function withBusyNotice(work) {
   await startPython();
   if (!waiting) patience = setTimeout(() => showStatus("Python is working …", () => location.reload()), PATIENCE_MS);
   waiting += 1;

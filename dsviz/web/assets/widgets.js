@@ -5,7 +5,7 @@ import { addressOf } from "./address.js";
 import { storedAnswers } from "./answers.js";
 import { Model } from "./model.js";
 import { showProblem } from "./notice.js";
-import { ask, awaited, listen } from "./python.js";
+import { ask, withBusyNotice, listen } from "./python.js";
 
 const modules = new Map();
 const placeOf = (name) => document.querySelector(`[data-name="${name}"]`);
@@ -66,7 +66,7 @@ export function prepare(cell) {
 export async function send(place, content) {
   if (place === mapPlace()) return changeMap({ chosen: content.number });
   const cell = place.closest(".cell");
-  await awaited(async () => {
+  await withBusyNotice(async () => {
     await prepare(cell);
     await ask("hear", { name: place.dataset.name, content });
   });

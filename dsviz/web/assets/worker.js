@@ -26,7 +26,7 @@ async function start({ lesson, answers }) {
   const [wasm, archive] = ["pyodide/pyodide.asm.wasm.gz", "course.zip"].map(bytesOf);
   self.fetch = (address, options) => (String(address).endsWith(".wasm") ? wasm.then(asWasm) : plainFetch(address, options));
   const loading = loadPyodide({ indexURL: new URL("pyodide/", import.meta.url).href, createPyodideModule });
-  const [python, course] = await Promise.all([loading, archive, wasm]); // without it Pyodide waits for ever
+  const [python, course] = await Promise.all([loading, archive, wasm]); // wasm too: Pyodide would not report its failure
   python.unpackArchive(course, "zip", { extractDir: "/course" });
   python.runPython("import sys; sys.path[:0] = ['/course/stand_ins', '/course']");
   const { Page } = python.pyimport("dsviz.web.browser");

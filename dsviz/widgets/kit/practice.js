@@ -2,7 +2,7 @@
 // Each key of a button is that of what has the focus after it: so Enter and Tab are enough.
 
 function view(kit) {
-  // A new card is lower than the answer before it: on a phone it would be above the window.
+  // A new card is shorter than the answer before it: on a phone it would be above the window.
   const moved = (kit.local.placeInView ?? kit.state.place) !== kit.state.place;
   if (moved) requestAnimationFrame(() => kit.root.scrollIntoView({ block: "nearest" }));
   kit.local.placeInView = kit.state.place;

@@ -137,9 +137,8 @@ class Outcome(Kit):
         super().__init__()
 
     def refresh(self) -> None:
-        """Draw again, with a prediction that was missing and has been made since."""
-        if self.predicted is None:
-            self.predicted = _legible(answer(self.name))
+        """Draw again, with the prediction that is kept by now."""
+        self.predicted = _legible(answer(self.name))
         super().refresh()
 
     @property
