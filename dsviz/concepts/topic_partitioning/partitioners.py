@@ -68,6 +68,7 @@ class Sticky:
     the batch there is full. Then `draw` returns the next one; in Kafka chance decides.
 
     So batches get full, which going round record by record would prevent (KIP-480, KIP-794).
+    Here only full batches leave. Kafka's client also sends others, and may then switch sooner.
     """
 
     def __init__(self, draw: Callable[[], int], batch: int = BATCH, head: int = HEAD) -> None:

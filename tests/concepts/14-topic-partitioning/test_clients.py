@@ -69,19 +69,27 @@ def placed_by_librdkafka(broker, topic, keys, **settings):
     return [found[number] for number in range(len(keys))]
 
 
+def first_difference(found, expected):
+    """Return where two lists part, or None: pytest's own diff of such lists takes minutes in CI."""
+    for number, (one, other) in enumerate(zip(found, expected, strict=True)):
+        if one != other:
+            return f"record {number} went to {one}, not to {other}"
+    return None
+
+
 @needs_compiler
 def test_keys_go_where_the_java_client_puts_them(broker, keys):
     broker.create("keys", 12)
     found = placed_by_java(broker, "keys", [f"key {key}" for key in keys])
-    assert found == [java(key, 12) for key in keys]
+    assert first_difference(found, [java(key, 12) for key in keys]) is None
 
 
 def test_keys_go_where_librdkafka_puts_them(broker, keys):
     broker.create("others", 12)
     plain = placed_by_librdkafka(broker, "others", keys)
-    assert plain == [crc32(key, 12) for key in keys]
+    assert first_difference(plain, [crc32(key, 12) for key in keys]) is None
     like_java = placed_by_librdkafka(broker, "others", keys, partitioner="murmur2_random")
-    assert like_java == [java(key, 12) for key in keys]
+    assert first_difference(like_java, [java(key, 12) for key in keys]) is None
 
 
 @needs_compiler
@@ -102,7 +110,7 @@ def test_records_without_a_key_switch_where_the_java_client_switches(broker):
     sticky = Sticky(draw)
     for size in sizes:
         placed.append(sticky.partition(size + frame(size)))
-    assert placed == found
+    assert first_difference(found, placed) is None
     switches = sum(a != b for a, b in pairwise(found))
     assert len(draws) > 300
     assert switches > 0.9 * len(draws)
