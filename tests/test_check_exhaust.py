@@ -178,6 +178,22 @@ def test_an_error_of_the_nodes_code_is_a_violation():
     assert len(result.counterexample) == 2
 
 
+class CannotRecover(Node):
+    def on_start(self):
+        if self.disk.read("started"):
+            raise ValueError("no recovery")
+        self.disk.write("started", True)
+
+
+@pytest.mark.parametrize("stages", [(), [lambda v: v["a"] is None], [lambda v: False]])
+def test_an_error_at_a_restart_is_one_though_the_state_stays_the_same(stages):
+    result = exhaust(Scenario("r", {"a": CannotRecover()}, 10), crashes=1, stages=stages)
+    assert result.counterexample.sentence == (
+        "a stops because its code raised ValueError: no recovery."
+    )
+    assert len(result.counterexample) == 2
+
+
 def test_a_message_without_a_handler_is_one():
     scenario = Scenario("deaf", {"a": small.Repeater(), "b": Node()}, 100)
     assert "no on_word" in exhaust(scenario).counterexample.sentence

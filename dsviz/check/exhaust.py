@@ -125,9 +125,13 @@ def exhaust(
             raise DsvizError(
                 f"stages: {how} {search.states:,} states reaches stage {number} ({_named(goal)})"
             )
+        if search.failure:
+            found, stages = stopped, stages[: number - 1]
+            break
         taken += search.path(stopped.state)
         state = stopped.state
-    found = search.run(state, judge, max_states, show or _quiet, judge.looks_at)
+    else:
+        found = search.run(state, judge, max_states, show or _quiet, judge.looks_at)
     if show:
         show.close()
     begins = " and then ".join(f"from the first state where {_named(goal)}" for goal in stages)
@@ -178,7 +182,11 @@ def _counterexample(
 ) -> Counterexample | None:
     if found.state is None:
         return None
-    actions = before + search.path(found.state)
+    if search.failure:
+        state, raising = search.failure
+        actions = [*before, *search.path(state), raising]
+    else:
+        actions = before + search.path(found.state)
     if before:  # a way in stages has detours
         actions = _without_detours(search, judge, actions, found.why)
     trace, steps = played(search, actions)
