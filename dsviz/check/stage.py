@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import islice
 from random import Random
 from typing import Any, NamedTuple, Protocol
 
@@ -84,7 +85,7 @@ class Stage:
         self.name, self.roles = world.names[node], world.roles
         self.slots = world.roles
         self.node: Any = None
-        self.disk = StageDisk(self, local)
+        self.disk = _DiskSyncedByFile(self, local)
         self.fired = dict(local.fired)
         self.operations = local.operations
         self.crash_at = self.syncs = 0
@@ -244,17 +245,28 @@ class StageDisk:
         self._change("rename", name, new)
 
     def sync(self, then: str | None = None) -> None:
+        self._sync((), then)
+
+    def _sync(self, names: tuple[str, ...], then: str | None) -> None:
         if then is not None:
             if not hasattr(self._stage.node, f"on_disk_{then}"):
                 raise DsvizError(f"sync(then={then!r}) needs a method on_disk_{then}")
             covered = sum(covers for _, covers in self.pending)
-            self.pending.append((then, len(self.changes) - covered))
+            named, others = _split(self.changes[covered:], names)
+            self.changes[covered:] = named + others
+            self.pending.append((then, len(named)))
             return
         self._stage.syncs += 1
         if self._stage.syncs == self._stage.crash_at:
             raise Crashed
-        self.settle(len(self.changes))
-        self.pending = [(then, 0) for then, _ in self.pending]
+        changes = iter(self.changes)
+        self.pending = [
+            (then, len(_split(list(islice(changes, covers)), names)[1]))
+            for then, covers in self.pending
+        ]
+        named, others = _split(self.changes, names)
+        self.changes[:] = named + others
+        self.settle(len(named))
 
     @property
     def unsynced(self) -> int:
@@ -268,6 +280,43 @@ class StageDisk:
     def _change(self, verb: str, name: str, value: Any) -> None:
         self.changes.append((verb, name, value))
         _apply(self._files, verb, name, value)
+
+
+class _DiskSyncedByFile(StageDisk):
+    """What a node gets: its `sync` takes file names, as the simulator's does."""
+
+    def sync(self, *names: Any, then: str | None = None) -> None:
+        if then is None and len(names) == 1 and self._is_callback(names[0]):
+            super().sync(names[0])
+        else:
+            self._sync(names, then)
+
+    def _is_callback(self, name: str | None) -> bool:
+        """`StageDisk.sync` takes `then` by position, and nodes that rely on it keep working."""
+        handled = hasattr(self._stage.node, f"on_disk_{name}")
+        return name is None or (handled and name not in self._files)
+
+
+def _split(changes: list[tuple], names: tuple[str, ...]) -> tuple[list[tuple], list[tuple]]:
+    """Return the changes that a sync of these files covers (of none: all), and the others."""
+    if not names:
+        return list(changes), []
+    named, others = [], []
+    waiting: set[str] = set()
+    for change in changes:
+        verb, name, value = change
+        files = {name, value} if verb == "rename" else {name}
+        if files.isdisjoint(names):
+            others.append(change)
+            waiting |= files
+        elif files & waiting:  # the page cache is rebuilt from the changes: their order must hold
+            raise DsvizError(
+                f"a search cannot sync the rename of {name!r} before the earlier changes to "
+                f"{min(files & waiting)!r}: name that file in the sync too"
+            )
+        else:
+            named.append(change)
+    return named, others
 
 
 def _apply(files: dict[str, Any], verb: str, name: str, value: Any) -> None:
