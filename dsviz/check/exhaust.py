@@ -125,7 +125,7 @@ def exhaust(
             raise DsvizError(
                 f"stages: {how} {search.states:,} states reaches stage {number} ({_named(goal)})"
             )
-        if search.failure:
+        if search.raised_at:
             found, stages = stopped, stages[: number - 1]
             break
         taken += search.path(stopped.state)
@@ -182,8 +182,8 @@ def _counterexample(
 ) -> Counterexample | None:
     if found.state is None:
         return None
-    if search.failure:
-        state, raising = search.failure
+    if search.raised_at:
+        state, raising = search.raised_at
         actions = [*before, *search.path(state), raising]
     else:
         actions = before + search.path(found.state)

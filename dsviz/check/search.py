@@ -64,7 +64,7 @@ class Search(Steps):
     """A search through the states of one cluster.
 
     `seen` maps each state to the one it came from, in one dictionary for each value of the first
-    node's field. `failure` is the state and action in which a node's code raised, if one did.
+    node's field. `raised_at` is the state and action in which a node's code raised, if one did.
     """
 
     def __init__(self, world: World, limits: Limits) -> None:
@@ -72,7 +72,7 @@ class Search(Steps):
         self._views: dict[tuple[int, int], Node | None] = {}
         self.transitions = self.depth = 0
         self.seen: dict[int, dict[int, int]] = {}
-        self.failure: tuple[int, Action] | None = None
+        self.raised_at: tuple[int, Action] | None = None
 
     def node(self, node: int, state: int) -> Node | None:
         """The node as it is in a state, to be looked at only."""
@@ -103,7 +103,7 @@ class Search(Steps):
         self, start: int, judge: Callable, max_states: int, layer: Callable, looks_at: int
     ) -> Stopped:
         self.seen = defaultdict(dict, {start & self.field_of_first: {start: -1}})
-        self.failure = None
+        self.raised_at = None
         why = judge(start)
         if why is not None:
             return Stopped(start, why, False)
@@ -146,8 +146,8 @@ class Search(Steps):
                         for change, unless, told, step in steps:
                             new = after(state, step) if state & unless else state ^ change
                             there = seen[new & place] if moves else near
-                            if told < 0:  # also if it leads back: a restart that raises does
-                                self.failure = state, step.action
+                            if told < 0:  # an error counts even if `new` was seen before
+                                self.raised_at = state, step.action
                                 there.setdefault(new, state)
                                 yield new, step
                                 return

@@ -252,7 +252,7 @@ class StageDisk:
             if not hasattr(self._stage.node, f"on_disk_{then}"):
                 raise DsvizError(f"sync(then={then!r}) needs a method on_disk_{then}")
             covered = sum(covers for _, covers in self.pending)
-            named, others = _split(self.changes[covered:], names)
+            named, others = _split_by_file(self.changes[covered:], names)
             self.changes[covered:] = named + others
             self.pending.append((then, len(named)))
             return
@@ -261,10 +261,10 @@ class StageDisk:
             raise Crashed
         changes = iter(self.changes)
         self.pending = [
-            (then, len(_split(list(islice(changes, covers)), names)[1]))
+            (then, len(_split_by_file(list(islice(changes, covers)), names)[1]))
             for then, covers in self.pending
         ]
-        named, others = _split(self.changes, names)
+        named, others = _split_by_file(self.changes, names)
         self.changes[:] = named + others
         self.settle(len(named))
 
@@ -297,7 +297,7 @@ class _DiskSyncedByFile(StageDisk):
         return name is None or (handled and name not in self._files)
 
 
-def _split(changes: list[tuple], names: tuple[str, ...]) -> tuple[list[tuple], list[tuple]]:
+def _split_by_file(changes: list[tuple], names: tuple[str, ...]) -> tuple[list[tuple], list[tuple]]:
     """Return the changes that a sync of these files covers (of none: all), and the others."""
     if not names:
         return list(changes), []
