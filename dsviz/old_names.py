@@ -151,6 +151,7 @@ MODULES = {
 PACKAGES = ("systems", "grading.labs")
 #: What moved out of a module that is still there: its full old name → the module it is in now.
 NAMES = {
+    "grading.sandbox.stand_in.MAX_EFFECTS": "grading.sandbox.answer",
     **{
         f"authoring.anatomy.{name}": "authoring.withdrawn"
         for name in (

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, closing, contextmanager
+from functools import partial
 from typing import Any
 
 from dsviz.errors import DsvizError
@@ -15,6 +16,7 @@ from dsviz.grading.run import Runner, Runs, Stopped, run_check
 from dsviz.grading.sandbox.cpu import one_cpu
 from dsviz.grading.sandbox.judge import Host
 from dsviz.grading.sandbox.nursery import InfrastructureError, isolation
+from dsviz.grading.sandbox.pool import Pool
 from dsviz.grading.scoring import scored
 from dsviz.grading.submission import Submission, answers
 from dsviz.grading.versions import refuse_if_too_new
@@ -39,7 +41,8 @@ def grade(
     checks = [check for check in lab.checks if check.points]
     left = iter(enumerate(checks))  # shared: each thread takes the next one
     marks: dict[int, Mark] = {}
-    runs, author = Runs(), sandboxed_author(submission)
+    runs, pool = Runs(), Pool()
+    author = sandboxed_author(submission, pool)
 
     def work() -> None:
         with Bench(submission, runs, author) as bench:
@@ -48,24 +51,30 @@ def grade(
                 if progress is not None:
                     progress(len(marks), len(checks))
 
-    with ThreadPoolExecutor(at_once) as pool:
-        for future in [pool.submit(work) for _ in range(min(at_once, len(checks)))]:
-            future.result()
-    answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
-    with Bench(submission, runs, Reporter({})) as bench:  # a step only has to pass or fail
-        result = scored(lab, [marks[place] for place in sorted(marks)], answered, bench.mark)
+    with closing(pool):
+        with ThreadPoolExecutor(at_once) as threads:
+            for future in [threads.submit(work) for _ in range(min(at_once, len(checks)))]:
+                future.result()
+        answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
+        with Bench(submission, runs, Reporter({})) as bench:  # a step only has to pass or fail
+            result = scored(lab, [marks[place] for place in sorted(marks)], answered, bench.mark)
     refuse_if_too_new(submission.written, result)
     return Result(lab.slug, result.marks, submission.notes + result.notes, isolation())
 
 
-def sandboxed_author(submission: Submission) -> Reporter:
+def sandboxed_author(submission: Submission, pool: Pool | None = None) -> Reporter:
     """Return what explains a submission's failures, running it only in sandboxes."""
-    return Reporter(submission.code(), Blame(submission.code(), _in_a_sandbox))
+    load = partial(_in_a_sandbox, Host if pool is None else pool.host)
+    return Reporter(submission.code(), Blame(submission.code(), load))
 
 
 @contextmanager
-def _in_a_sandbox(code: Mapping[str, str], check: Check) -> Iterator[tuple[Classes, Runner]]:
-    with Host(code) as host:
+def _in_a_sandbox(
+    hosted: Callable[[Mapping[str, str]], AbstractContextManager[Host]],
+    code: Mapping[str, str],
+    check: Check,
+) -> Iterator[tuple[Classes, Runner]]:
+    with hosted(code) as host:
         yield host.classes(check.needs), host.ahead
 
 

@@ -78,6 +78,8 @@ def frozen_field(kind: str, name: str, value: Any) -> Any:
 
 def frozen_fields(kind: str, body: dict[str, Any]) -> dict[str, Any]:
     """Return the fields of a message, frozen. Raises DsvizError naming the field."""
+    if type(body) is FrozenDict:
+        return body
     return {
         name: value if type(value) in ATOMS else frozen_field(kind, name, value)
         for name, value in body.items()

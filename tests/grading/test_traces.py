@@ -76,13 +76,13 @@ def one_case(case):
 def test_a_process_is_sent_what_several_runs_ask(monkeypatch):
     pytest.importorskip("greenlet")
     counts = Counter()
-    answers_of = Channel.answers
+    lines_of = Channel.lines
 
     def counted(channel, count):
         counts[count] += 1
-        return answers_of(channel, count)
+        return lines_of(channel, count)
 
-    monkeypatch.setattr(Channel, "answers", counted)
+    monkeypatch.setattr(Channel, "lines", counted)
     with Host(SOLUTION) as host:
         classes = host.classes(list(LAB.classes))
         runs = [drawn.loss(classes, 3, seed) for seed in range(12)]

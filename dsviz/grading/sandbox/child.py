@@ -1,12 +1,12 @@
 """The processes that run a submission: one that forks, and one for each start of each node.
 
 Run as a script by `dsviz.grading.sandbox.nursery`; nothing here is trusted by it. The first process
-has loaded Python and this file, never the submission: it compiles the cells and forks a node's
-process whenever the judge asks for one, in a few milliseconds. There the cells are executed anew
-for each run: what a submission keeps in its module or its classes reaches no other run, and nothing
-at all reaches another node; see `dsviz.grading.sandbox.judge`.
+has loaded Python and this file, never the submission: a fork of it compiles the cells, and forks a
+node's process whenever the judge asks for one, in a few milliseconds. There the cells are executed
+anew for each run: what a submission keeps in its module or its classes reaches no other run, and
+nothing at all reaches another node; see `dsviz.grading.sandbox.judge`.
 
-A node's process gets events as lines of JSON and answers each with what its handler did; see
+A node's process gets events in batches and answers each with what its handler did; see
 `dsviz.grading.sandbox.child_node`.
 """
 
@@ -18,9 +18,8 @@ import resource
 import signal
 import socket
 import sys
-from collections.abc import Iterator
 from pathlib import Path
-from time import monotonic
+from time import monotonic, process_time
 from typing import Any
 
 HERE = Path(__file__).resolve().parent
@@ -41,64 +40,44 @@ CPU_S = 120  # in all runs of a check; the judge's own limits are tighter
 FILES = 16  # open at once
 PIECE = 65_536  # bytes read at once
 HOLD_S = 0.02  # how long answers may be held back
+AGAIN = 10  # an exit status
 Loaded = tuple[NodeProcess | None, str | None]  # the executed cells, or why they could not be
 FIRST_USER = 1_000_000_000 + os.getpid() % 1000 * 1_000_000  # the first of the users to become
 
 
-class Replies:
-    """Sends the answers to events that came together in one piece, so the judge wakes up once."""
-
-    def __init__(self, channel: socket.socket) -> None:
-        self._channel = channel
-        self._held: list[bytes] = []
-        self._due = 0.0
-
-    def questions(self) -> Iterator[bytes]:
-        """Yield the judge's lines. All answers are sent before this waits for more."""
-        pieces: list[bytes] = []
-        while piece := self._channel.recv(PIECE):
-            pieces.append(piece)
-            if b"\n" not in piece:
-                continue
-            *lines, begun = b"".join(pieces).split(b"\n")
-            pieces = [begun]
-            self._due = monotonic() + HOLD_S
-            yield from lines
-            self._send()
-
-    def add(self, answer: bytes) -> None:
-        """Hold an answer back, unless handlers are slow: each has a deadline of its own."""
-        self._held.append(answer)
-        if monotonic() > self._due:
-            self._send()
-
-    def _send(self) -> None:
-        if self._held:
-            self._channel.sendall(b"".join(self._held))
-            self._held.clear()
-
-
 def serve(channel: socket.socket, cells: dict[str, str], codes: list | None) -> None:
-    """Answer events until the judge closes the channel. Each run gets the cells executed anew."""
+    """Answer events until the judge closes the channel. Each run gets the cells executed anew.
+
+    The answers to a batch are sent together, so that the judge wakes up once.
+    """
     fresh = loaded(cells, codes)
     lives: dict[int, Loaded] = {}  # by run
-    replies = Replies(channel)
-    for line in replies.questions():
-        event = wire.load(line)
-        if event["event"] == "start":
-            lives = {run: life for run, life in lives.items() if run >= event["oldest"]}
-            lives[event["run"]] = fresh or loaded(cells, codes)
-            fresh = None
-            # What is drawn without the node's own stream is at least the same each time.
-            random.seed(event["name"] + event["random"][:64])
-        process, failure = lives[event["run"]] if "run" in event else fresh
-        if failure is not None:
-            answer = {"failed": failure}
-        elif event["event"] == "describe":
-            answer = described(process, event["classes"])
-        else:
-            answer = handled(process, event)
-        replies.add(wire.dump(answer))
+    due = 0.0
+    with open(channel.fileno(), "rb", PIECE, closefd=False) as stream:
+        for events in wire.batches(stream):
+            held = []
+            for event in events:
+                what, run, _, _, _, details = event
+                if what == "start":
+                    lives = {old: life for old, life in lives.items() if old >= details["oldest"]}
+                    lives[run] = fresh or loaded(cells, codes)
+                    fresh = None
+                    # What is drawn without the node's own stream is at least the same each time.
+                    random.seed(details["name"] + details["random"][:64])
+                process, failure = fresh if what == "describe" else lives[run]
+                if failure is not None:
+                    answer = {"failed": failure}
+                elif what == "describe":
+                    answer = described(process, details)
+                else:
+                    answer = handled(process, event)
+                if monotonic() < due:
+                    held.append(wire.dump(answer))
+                else:  # a slow handler must not use up the deadline of the others in its batch
+                    channel.sendall(b"".join(held) + wire.dump({**answer, "cpu": process_time()}))
+                    held, due = [], monotonic() + HOLD_S
+            if held:
+                channel.sendall(b"".join(held))
 
 
 def loaded(cells: dict[str, str], codes: list | None) -> Loaded:
@@ -117,7 +96,7 @@ def described(process: NodeProcess, names: list[str]) -> dict[str, Any]:
     return {"classes": process.describe(names)}
 
 
-def handled(process: NodeProcess, event: dict[str, Any]) -> dict[str, Any]:
+def handled(process: NodeProcess, event: wire.Event) -> dict[str, Any]:
     """Handle an event; an error outside every handler, as in a constructor, ends the run."""
     try:
         return process.handle(event)
@@ -213,12 +192,8 @@ class Nursery:
         self.gone = (0, 0)  # what the processes that have ended used; see `used`
 
     def run(self) -> None:
-        cells = wire.load(self._line())["cells"]
+        """Serve one set of cells after another, each in a fork that leaves nothing behind here."""
         hide_the_course()
-        try:
-            codes = compiled(cells)
-        except Exception:
-            codes = None  # each node's process will find out and say so
         self.drops = os.geteuid() == 0 and can_drop()
         self.filters = can_filter()
         if self.filters:
@@ -226,11 +201,27 @@ class Nursery:
             refuse_calls()
         gc.collect()
         gc.freeze()  # so that no fork copies memory only because a collector looked at it
+        while pid := os.fork():
+            if os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]) != AGAIN:
+                os._exit(0)
+        status = 0
+        try:
+            status = self._serve(wire.load(self._line())["cells"])
+        finally:
+            os._exit(status)
+
+    def _serve(self, cells: dict[str, str]) -> int:
+        """Carry out the judge's orders. Return `AGAIN` if it has other cells to run."""
+        try:
+            codes = compiled(cells)
+        except Exception:
+            codes = None  # each node's process will find out and say so
+        gc.freeze()
         as_root = os.geteuid() == 0 and not self.drops
         self.control.sendall(b"ok %d%d" % (as_root, self.filters))
         while True:
             order, handed, _, _ = socket.recv_fds(self.control, 8, 1)
-            if len(order) < 8:
+            if len(order) < 8 or order.startswith(b"A"):
                 break
             verb, number = order[:1], int(order[1:])
             self._reap()
@@ -242,6 +233,11 @@ class Nursery:
                 kill(self.pids[number])
         for pid in self.pids.values():
             kill(pid)
+        if not order.startswith(b"A"):
+            return 0
+        for pid in self.pids.values():
+            os.waitpid(pid, 0)
+        return AGAIN
 
     def _line(self) -> bytes:
         line = b""

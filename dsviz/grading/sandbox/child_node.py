@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import base64
 import struct
-import time
 import traceback
 from pathlib import Path
 from random import Random
@@ -17,7 +16,7 @@ from typing import Any
 from dsviz.errors import DsvizError, listed
 from dsviz.grading.sandbox import wire
 from dsviz.grading.source import executed
-from dsviz.message import Message, message_class
+from dsviz.message import message_class
 from dsviz.sim import disk as disks
 from dsviz.sim.node import Node
 from dsviz.sim.slot import Clock, in_words
@@ -44,13 +43,12 @@ class Effects:
         self._tokens: dict[Any, int] = {}
         self.timer_data: list[dict[str, Any]] = []
 
-    def begin(self, event: dict[str, Any]) -> None:
+    def begin(self, event: wire.Event) -> None:
         """Prepare for an event of the judge."""
+        _, _, self._now, self.unsynced, unusual, _ = event
         self.noted = []
-        self.unsynced = event.get("unsynced", 0)
-        self._now, self._times = event["now"], event.get("times", [])
         self._lead, self._syncs = 0.0, 0
-        self._waits = event.get("waits", False)
+        self._times, self._waits = (unusual["times"], unusual["waits"]) if unusual else ([], False)
 
     def handler_time(self) -> float:
         """The node's clock: later after each sync that blocked."""
@@ -62,20 +60,15 @@ class Effects:
         """Return the function by which a node sends; it refuses what the kernel's refuses."""
 
         def post(dst: str, kind: str, body: dict[str, Any], re: int | None) -> None:
-            for value in body.values():
-                if type(value) not in ATOMS:
-                    body = frozen_fields(kind, body)
-                    break
+            sent = body
+            if not wire.PLAIN.issuperset(map(type, body.values())):
+                sent = {name: wire.encode(one) for name, one in frozen_fields(kind, body).items()}
             if dst not in self.names:
                 raise DsvizError(
                     f"{slot.name} sends to {dst!r}, which does not exist; the nodes are "
                     f"{listed(self.names)}"
                 )
             message_class(kind, tuple(body))
-            sent = {
-                name: value if type(value) in wire.PLAIN else wire.encode(value)
-                for name, value in body.items()
-            }
             self.noted.append(["send", dst, kind, sent, re])
 
         return post
@@ -198,38 +191,36 @@ class NodeProcess:
         template = self.namespace[event["class"]](**options)
         self.node = place.node = template._booted(self.kernel, place)
 
-    def handle(self, event: dict[str, Any]) -> dict[str, Any]:
+    def handle(self, event: wire.Event) -> dict[str, Any]:
         """Let one event happen; return what the handler did."""
-        if event["event"] == "start":
-            self.start(event)
-        self.node._slot.disk._fail(*event.get("failing", (0,)))
+        what, _, _, _, unusual, details = event
+        if what == "start":
+            self.start(details)
+        disk = self.node._slot.disk
+        if unusual or disk._failing:
+            disk._fail(*(unusual["failing"] if unusual else (0,)))
         self.kernel.begin(event)
-        error = None
         try:
-            self._call(event)
+            self._call(what, details)
             shown = self._changed()
         except Exception as raised:
-            error, shown = explained(raised), {}
-        used = time.process_time()
-        return {"effects": self.kernel.noted, "shown": shown, "error": error, "cpu": used}
+            return {"effects": self.kernel.noted, "shown": {}, "error": explained(raised)}
+        return {"effects": self.kernel.noted, "shown": shown}
 
-    def _call(self, event: dict[str, Any]) -> None:
-        what, node = event["event"], self.node
-        if what == "start":
-            node.on_start()
-        elif what == "message":
-            kind, src, dst, number, re, body = event["message"]
-            fields = {
-                name: value if type(value) in wire.PLAIN else wire.decode(value, self.find_type)
-                for name, value in body.items()
-            }
-            getattr(node, f"on_{kind}")(Message.of(kind, src, dst, number, re, fields))
+    def _call(self, what: str, details: Any) -> None:
+        node = self.node
+        if what == "message":
+            kind, fields, is_reply, head, values = details
+            places = (0.0, *head, 0.0, -1, *wire.unpacked(values, self.find_type))
+            getattr(node, f"on_{kind}")(message_class(kind, fields, is_reply)(places))
         elif what == "timer":
-            data = {} if event["data"] is None else self.kernel.timer_data[event["data"]]
-            getattr(node, f"on_timer_{event['name']}")(**data)
+            handler, token = details
+            getattr(node, handler)(**({} if token is None else self.kernel.timer_data[token]))
         elif what == "disk":
-            result = node.disk._error() if event["count"] is None else event["count"]
-            getattr(node, f"on_disk_{event['name']}")(result)
+            handler, count = details
+            getattr(node, handler)(node.disk._error() if count is None else count)
+        else:
+            node.on_start()
 
     def _changed(self) -> dict[str, Any]:
         """Return the shown attributes that are not as they were told last."""
@@ -238,7 +229,7 @@ class NodeProcess:
             value = getattr(self.node, name, None)
             if type(value) not in ATOMS:
                 value = frozen(value, f"the shown attribute {name!r}")
-            told = wire.encode(value)
+            told = value if type(value) in wire.PLAIN else wire.encode(value)
             if name not in self.shown or self.shown[name] != told:
                 changed[name] = self.shown[name] = told
         return changed

@@ -45,9 +45,11 @@ from typing import Any, TypeVar
 
 from dsviz.grading.lab import Classes
 from dsviz.grading.run import Stopped, one_by_one
+from dsviz.grading.sandbox import wire
+from dsviz.grading.sandbox.answer import Answers, text
 from dsviz.grading.sandbox.lockstep import Lockstep, available
 from dsviz.grading.sandbox.nursery import Channel, Nursery
-from dsviz.grading.sandbox.stand_in import Life, NotLoadedError, Run, stand_in, text
+from dsviz.grading.sandbox.stand_in import Life, NotLoadedError, Run, stand_in
 
 PATIENCE = 12  # how much longer than its computing it may take, where the system tells no more
 IDLE = 0.5  # what a second counts in which a submission does nothing, as asleep
@@ -62,9 +64,11 @@ R = TypeVar("R")
 class Host:
     """Runs one submission: makes stand-ins for its classes, and processes for their nodes."""
 
-    def __init__(self, cells: Mapping[str, str]) -> None:
+    def __init__(self, cells: Mapping[str, str], nursery: Nursery | None = None) -> None:
+        """A `nursery` that is passed in must have loaded these cells."""
         self._cells = dict(cells)
-        self._nursery = Nursery(cells)
+        self._nursery = nursery or Nursery(cells)
+        self.answers = Answers()
         self._seats: dict[tuple[str, int], Channel] = {}  # by node, and which of its starts it is
         self._runs: dict[Any, Run] = {}  # by kernel
         self._numbers = count()
@@ -82,7 +86,7 @@ class Host:
         """Return a stand-in for each class. Raises NotLoadedError when there is no such class."""
         channel = self._nursery.fork()
         try:
-            answer = channel.ask({"event": "describe", "classes": list(names)})
+            answer = channel.ask(("describe", 0, 0.0, 0, None, list(names)))
         finally:
             channel.close()
         if "failed" in answer:
@@ -106,13 +110,14 @@ class Host:
             self._seats[seat] = self._nursery.fork()
         return Life(run, self._seats[seat])
 
-    def ask(self, channel: Channel, event: dict[str, Any]) -> dict[str, Any]:
+    def ask(self, channel: Channel, event: wire.Event) -> bytes:
         """Return the answer of a node's process. Raises Stopped when it gives none."""
         if self._lockstep and self._lockstep.current:
             return self._lockstep.ask(channel, event)
         began = time.perf_counter()
         try:
-            return channel.ask(event)
+            channel.send(wire.batch([event]))
+            return channel.lines(1)[0]
         finally:
             self.asked_s += time.perf_counter() - began
 

@@ -23,8 +23,11 @@ except ImportError:  # it makes grading faster, and is needed for nothing else
 
 T = TypeVar("T")
 
-Answer = dict[str, Any]
-Question = tuple[Channel, bytes]
+Answer = bytes
+Question = tuple[Channel, wire.Event]
+
+RAMP = 4  # how many more runs may be under way after each result
+WAKE = 16  # turns after which a run that skips its turn is resumed
 
 
 def available() -> bool:
@@ -39,32 +42,35 @@ class Lockstep:
         self.asked_s = 0.0
         self._hub: Any = None
         self._trusted = 1  # so many runs are begun before the first of them has been judged
+        self._queues: dict[Channel, list[tuple[Any, wire.Event]]] = {}
+        self._skipping: list[Any] = []
+        self._results: dict[Any, Any] = {}
 
     @property
     def current(self) -> Any:
         """Which of the runs side by side the caller is in, or None."""
         return None if self._hub is None else getcurrent()
 
-    def ask(self, channel: Channel, event: dict[str, Any]) -> Answer:
+    def ask(self, channel: Channel, event: wire.Event) -> Answer:
         """Return the answer to an event, after other runs have had their turn."""
-        return self._hub.switch((channel, wire.dump(event)))
+        return self._hub.switch((channel, event))
 
     def run(self, runs: Iterable[Callable[[], T]], most: int) -> Iterator[T]:
         """Yield what each of the runs returns, in order, with up to `most` of them under way.
 
-        First there is one, and with each result that the caller goes on after there may be two
-        more: most submissions that fail do so soon. Whatever one of them raises ends all of them,
+        First there is one, and with each result that the caller goes on after there may be more:
+        most submissions that fail do so soon. Whatever one of them raises ends all of them,
         as does `Stopped` when a process does not answer: which run it was can be found out by
         making them again one by one. What `runs` itself raises comes after the runs before it.
         """
         left, end = iter(runs), None
         begun: deque[Any] = deque()  # greenlets whose results nobody has had yet
-        said: dict[Any, Any] = {}  # what each has said last: a question, or its result
+        results = self._results = {}
+        self._queues, self._skipping = {}, []
         try:
             while True:
                 self._hub = getcurrent()
-                asking = [let for let in begun if not let.dead]
-                while end is None and len(asking) < most and len(begun) < self._trusted:
+                while end is None and len(begun) < min(self._trusted, most + len(results)):
                     try:
                         let = greenlet(next(left))
                     except Exception as error:
@@ -72,16 +78,15 @@ class Lockstep:
                         break
                     let.lockstep_hub = self._hub  # for `dsviz.grading.turns`
                     begun.append(let)
-                    said[let] = let.switch()
-                    asking += [] if let.dead else [let]
+                    self._note(let, let.switch())
                 if not begun:
                     break
                 if begun[0].dead:
                     self._hub = None
-                    yield said.pop(begun.popleft())
-                    self._trusted = min(self._trusted + 2, 2 * most)
+                    yield results.pop(begun.popleft())
+                    self._trusted = min(self._trusted + RAMP, 2 * most)
                     continue
-                self._take_turns(asking, said)
+                self._take_turns()
         finally:
             self._hub = None
             for let in begun:
@@ -92,38 +97,31 @@ class Lockstep:
         if not isinstance(end, StopIteration):
             raise end
 
-    def _take_turns(self, runs: Sequence[Any], said: dict[Any, Any]) -> None:
-        """Let each run go on until its next question. One that said None is skipping its turn."""
-        questions = [said[let] for let in runs if said[let] is not None]
-        answers = iter(self._exchange(questions))
-        for let in runs:
-            said[let] = let.switch(bool(questions) if said[let] is None else next(answers))
+    def _note(self, let: Any, said: Any) -> None:
+        """Keep a run's result or its question. One that said None is skipping its turn."""
+        if let.dead:
+            self._results[let] = said
+        elif said is None:
+            self._skipping.append(let)
+        else:
+            self._queues.setdefault(said[0], []).append((let, said[1]))
 
-    def _exchange(self, questions: Sequence[Question]) -> list[Answer]:
-        """Return the answers, in order. Each process is sent its questions at once."""
-        began = perf_counter()
-        if len(questions) == 1:
-            channel, line = questions[0]
-            channel.send(line)
-            only = channel.answers(1)
+    def _take_turns(self) -> None:
+        """Serve the process with the most questions, which lets the other queues grow."""
+        queues, finished, served = self._queues, len(self._results), 0
+        while queues and served < WAKE and len(self._results) == finished:
+            channel = max(queues, key=lambda one: len(queues[one]))
+            waiting = queues.pop(channel)
+            began = perf_counter()
+            channel.send(wire.batch([event for _, event in waiting]))
+            lines = channel.lines(len(waiting))
             self.asked_s += perf_counter() - began
-            return only
-        answers: list[Answer] = [{}] * len(questions)
-        waiting: dict[Channel, list[int]] = {}
-        for place, (channel, _) in enumerate(questions):
-            waiting.setdefault(channel, []).append(place)
-        while waiting:
-            sent = {}
-            for channel, places in waiting.items():
-                sent[channel] = fitting(places, [len(questions[place][1]) for place in places])
-                channel.send(b"".join([questions[place][1] for place in sent[channel]]))
-            for channel, places in sent.items():
-                for place, answer in zip(places, channel.answers(len(places)), strict=True):
-                    answers[place] = answer
-                del waiting[channel][: len(places)]
-            waiting = {channel: places for channel, places in waiting.items() if places}
-        self.asked_s += perf_counter() - began
-        return answers
+            for (let, _), line in zip(waiting, lines, strict=True):
+                self._note(let, let.switch(line))
+            served += 1
+        skipping, self._skipping = self._skipping, []
+        for let in skipping:
+            self._note(let, let.switch(served > 0))
 
 
 def fitting(places: Sequence[int], sizes: Sequence[int]) -> list[int]:

@@ -15,7 +15,6 @@ import struct
 import subprocess
 import sys
 import time
-from collections import deque
 from collections.abc import Callable, Mapping
 from functools import cache
 from pathlib import Path
@@ -170,12 +169,13 @@ class Nursery:
 
     def _shakes_hands(self, cells: Mapping[str, str]) -> bool:
         """Hand over the cells; whether an answer came. Nothing of the submission has run yet."""
-        self._control.settimeout(LOAD_S)
         try:
+            self._control.settimeout(LOAD_S)
             self._control.sendall(wire.dump({"cells": dict(cells)}))
             answer = self._control.recv(5)
             if answer[:3] == b"ok ":
                 global _isolation
+                self.isolation = self.isolation.split(",")[0]
                 if self.isolation == "limits" and shutil.which("bwrap"):
                     self.isolation += NO_BUBBLE
                 self.isolation += AS_ROOT if answer[3:4] == b"1" else ""
@@ -186,6 +186,18 @@ class Nursery:
             pass
         self.close()
         return False
+
+    def reload(self, cells: Mapping[str, str]) -> bool:
+        """End all nodes' processes and serve other cells. If that fails, close and return False.
+
+        This takes a tenth of the time of starting a sandbox.
+        """
+        try:
+            self._control.sendall(b"A%07d" % 0)
+        except OSError:
+            self.close()
+            return False
+        return self._shakes_hands(cells)
 
     def fork(self) -> Channel:
         """Return a channel to a fresh process that is loading the submission."""
@@ -252,20 +264,19 @@ class Channel:
         self._number = number
         self._waited = 0.0  # for a processor, when it was last asked
         self._begun = b""  # of a line that is not yet whole
-        self._come: deque[bytes] = deque()  # whole lines that nobody has read yet
         self.used_s = 0.0
         # The system's own timeout: nothing has to be set or polled for each of 100,000 events.
         for which, seconds in ((socket.SO_RCVTIMEO, EVENT_S), (socket.SO_SNDTIMEO, EVENT_S)):
             line.setsockopt(socket.SOL_SOCKET, which, struct.pack("ll", int(seconds), 0))
 
-    def ask(self, event: dict[str, Any]) -> dict[str, Any]:
+    def ask(self, event: wire.Event) -> dict[str, Any]:
         """Return the answer to an event. Raises Stopped when none comes that can be read."""
-        self.send(wire.dump(event))
+        self.send(wire.batch([event]))
         (answer,) = self.answers(1)
         return answer
 
     def send(self, lines: bytes) -> None:
-        """Send events: more than `WINDOW` bytes of them only one at a time."""
+        """Send a `wire.batch`. The process reads all of it before it answers."""
         try:
             self._line.sendall(lines)
         except (TimeoutError, BlockingIOError):
@@ -275,12 +286,15 @@ class Channel:
 
     def answers(self, count: int) -> list[dict[str, Any]]:
         """Return the answers to what was sent. Raises Stopped when they do not come in time."""
+        return [as_answer(line) for line in self.lines(count)]
+
+    def lines(self, count: int) -> list[bytes]:
+        """Return the answers as they were written. Raises Stopped like `answers`."""
         try:
-            found = [
-                wire.load_answer(self._come.popleft() if self._come else self._patient())
-                for _ in range(count)
-            ]
-            if self._come:
+            found = self._patient()
+            while len(found) < count:
+                found += self._patient()
+            if len(found) > count:
                 raise wire.WireError("more replies than were requested")
         except (TimeoutError, BlockingIOError):
             self._hangs()
@@ -288,16 +302,14 @@ class Channel:
             raise Stopped(GONE) from None
         except wire.WireError as error:
             raise Stopped(f"wrote {error} to the grader's channel") from None
-        if any(type(answer) is not dict for answer in found):
-            raise Stopped("wrote unexpected data to the grader's channel")
         return found
 
     def _hangs(self) -> NoReturn:
         self._nursery.kill(self._number)
         raise Stopped("did not return within 3 seconds: is there an endless loop?") from None
 
-    def _patient(self) -> bytes:
-        """Return one line. A process that others do not let run gets more time."""
+    def _patient(self) -> list[bytes]:
+        """Return one line or more. A process that others do not let run gets more time."""
         first = None
         for _ in range(EXTENSIONS):
             try:
@@ -310,10 +322,10 @@ class Channel:
                     raise
         return self._answer()
 
-    def _answer(self) -> bytes:
-        """Return one line. Most come in one piece, so the clock is only read from the second on."""
+    def _answer(self) -> list[bytes]:
+        """Return one line or more. Most come in one piece, which needs no look at the clock."""
         pieces, deadline = 0, 0.0
-        while not self._come:
+        while True:
             if pieces == 1:
                 deadline = time.monotonic() + EVENT_S
             elif pieces > 1 and time.monotonic() > deadline:
@@ -322,16 +334,28 @@ class Channel:
             if not piece:
                 raise OSError
             pieces += 1
-            *whole, self._begun = (self._begun + piece).split(b"\n")
-            self._come.extend(whole)
+            whole = (self._begun + piece).split(b"\n")
+            self._begun = whole.pop()
             if len(self._begun) > wire.MAX_LINE:
                 raise wire.WireError(f"more than {wire.MAX_LINE:,} bytes at once")
-        return self._come.popleft()
+            if whole:
+                return whole
 
     def close(self) -> None:
         """Let the process end; kill it if it does not."""
         self._line.close()
         self._nursery.kill(self._number)
+
+
+def as_answer(line: bytes) -> dict[str, Any]:
+    """Return the JSON object in a line. Raises Stopped for anything else."""
+    try:
+        answer = wire.load_answer(line)
+    except wire.WireError as error:
+        raise Stopped(f"wrote {error} to the grader's channel") from None
+    if type(answer) is not dict:
+        raise Stopped("wrote unexpected data to the grader's channel")
+    return answer
 
 
 PIECE = 65_536  # bytes read at once; for 128 KB or more, each read would map fresh memory

@@ -11,20 +11,23 @@ import contextlib
 import random
 import struct
 from collections import Counter
-from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Any, ClassVar, NamedTuple, Protocol
 
 from dsviz.errors import DsvizError
 from dsviz.grading.run import Stopped
 from dsviz.grading.sandbox import wire
+from dsviz.grading.sandbox.answer import INVALID, Answers, invalid, number, text, words
 from dsviz.grading.sandbox.nursery import Channel
+from dsviz.message import FIRST_FIELD
+from dsviz.old_names import moved_from
 from dsviz.sim.disk import DiskError
 from dsviz.sim.node import Node
 from dsviz.sim.values import frozen
 from dsviz.trace import Message
 
-MAX_EFFECTS = 1_000  # of one handler
+__getattr__ = moved_from(__name__)
+
 SYNCS = 16  # for how many blocking syncs in one handler a skewed clock is told in advance
 
 
@@ -52,12 +55,14 @@ class Life(NamedTuple):
 class Host(Protocol):
     """What a stand-in asks of the judge's side, which is a `dsviz.grading.sandbox.judge.Host`."""
 
+    answers: Answers
+
     @property
     def oldest(self) -> int: ...
 
     def begin(self, kernel: Any, name: str) -> Life: ...
 
-    def ask(self, channel: Channel, event: dict[str, Any]) -> dict[str, Any]: ...
+    def ask(self, channel: Channel, event: wire.Event) -> bytes: ...
 
     def count(self, life: Life, effects: int, used_s: Any) -> None: ...
 
@@ -72,9 +77,9 @@ def stand_in(host: Host, name: str, about: Any) -> type[Node]:
     if type(about) is str:
         raise NotLoadedError(f"{name} {text(about, 100)}")
     try:
-        handlers = [wire.as_name(word) for word in _words(about["handlers"])]
-        options = [wire.as_name(word) for word in _words(about["options"])]
-        shows = tuple(wire.as_name(word) for word in _words(about["shows"]))
+        handlers = [wire.as_name(word) for word in words(about["handlers"])]
+        options = [wire.as_name(word) for word in words(about["options"])]
+        shows = tuple(wire.as_name(word) for word in words(about["shows"]))
         role = text(about["role"], 40)
         service = _service(about["service"])
     except (KeyError, TypeError, wire.WireError):
@@ -123,30 +128,39 @@ class StandIn(Node):
     def _options(self) -> dict[str, Any]:
         return {n: v for n, v in self._slot.template.__dict__.items() if not n.startswith("_")}
 
-    def _ask(self, event: str, about: dict[str, Any]) -> None:
-        kernel, slot = self._kernel, self._slot
-        asked = {
-            "run": self._life.run.number,
-            "event": event,
-            "now": self.now,
-            "unsynced": slot.disk.unsynced,
-            **about,
-        }
-        if slot.disk._failing:
-            asked["failing"] = [slot.disk._failing, slot.disk._failing_file]
-        lead = kernel._works.lead()
-        if lead or slot.stalls:
-            asked["waits"] = True  # even a sync that takes no time is not done at once
-        if lead or slot.slowness != 1.0 or slot.clock.offset or slot.clock.rate:
-            asked["times"] = self._times(lead)
+    def _ask(self, what: str, details: Any) -> None:
+        """Let the node's process handle an event. Apply its effects, what it shows, its error."""
+        kernel, slot, host, life = self._kernel, self._slot, self._host, self._life
+        disk, clock, lead = slot.disk, slot.clock, kernel._works.lead()
+        skewed = lead or slot.slowness != 1.0 or clock.offset or clock.rate
+        unusual = None
+        if skewed or slot.stalls or disk._failing:
+            unusual = {
+                "failing": (disk._failing, disk._failing_file),
+                "waits": bool(lead or slot.stalls),  # then even an instant sync is not done at once
+                "times": self._times(lead) if skewed else [],
+            }
+        now = self.now if skewed else kernel._works.now()
+        event = (what, life.run.number, now, disk.unsynced, unusual, details)
         try:
-            self._do(self._host.ask(self._life.channel, asked))
+            actions, shown, error, used_s = host.answers[host.ask(life.channel, event)]
+            host.count(life, len(actions), used_s)
+            try:
+                for act in actions:
+                    act(self)
+            except INVALID as cause:
+                raise invalid(cause) from None
         except wire.WireError as error:
             self._host.end_check()  # whatever is left of this run, the next one begins anew
             raise Stopped(f"{slot.name} sent {error}") from None
         except Stopped as stopped:
             self._host.end_check()
             raise Stopped(f"{slot.name} at {kernel.now:,.0f} ms: {stopped}") from None
+        for name in shown:
+            if name in self.shows:
+                self.__dict__[name] = shown[name]
+        if error is not None:
+            raise Explained(error)
 
     def _times(self, lead: float) -> list[float]:
         """The node's clock now, and after each sync that blocks: computed as the kernel does."""
@@ -157,71 +171,15 @@ class StandIn(Node):
             lead += slot.disk._sync_ms * slot.slowness
         return times
 
-    def _do(self, answer: dict[str, Any]) -> None:
-        """Apply the effects of a handler, in order, then what it shows, then its error."""
-        if "failed" in answer:
-            raise Stopped(text(answer["failed"], 500))
-        get = answer.get
-        effects, shown, error = get("effects"), get("shown"), get("error")
-        if type(effects) is not list or type(shown) is not dict or len(effects) > MAX_EFFECTS:
-            raise wire.WireError(f"something other than a list of at most {MAX_EFFECTS:,} effects")
-        self._host.count(self._life, len(effects), get("cpu"))
-        for effect in effects:
-            self._do_one(effect)
-        for name, value in shown.items():
-            if name in self.shows:
-                self.__dict__[name] = wire.decode(value)
-        if error is not None:
-            raise Explained(text(error, 4_000))
-
-    def _do_one(self, effect: Any) -> None:
-        try:
-            verb, *given = effect
-            act = self._VERBS[verb]
-            act(self, *given)
-        except (TypeError, KeyError, ValueError, DsvizError) as error:
-            raise wire.WireError(f"an invalid effect ({type(error).__name__})") from None
-
-    def _send(self, dst: str, kind: str, body: dict[str, Any], re: int | None) -> None:
-        fields = {
-            name[:100]: value if type(value) in wire.PLAIN else wire.decode(value)
-            for name, value in body.items()
-        }
-        if re is not None and type(re) is not int:
-            raise TypeError
-        self._post(text(dst, 60), text(kind, 60), fields, re)
-
-    def _set(self, name: str, ms: float, token: int | None) -> None:
-        self.set_timer(text(name, 60), _number(ms), **_timer_data(token))
-
-    def _cancel(self, name: str, token: int | None) -> None:
-        self.cancel_timer(text(name, 60), **_timer_data(token))
-
     def _change(self, verb: str, name: str, value: Any) -> None:
-        value = wire.decode(value)
-        if verb in ("truncate", "rename") and type(value) is not (int if verb[0] == "t" else str):
-            raise TypeError
-        self._slot.disk._change(verb, text(name, 200), value)
+        self._slot.disk._change(verb, name, value)
 
-    def _sync(self, then: str | None, names: list[str]) -> None:
-        files = [text(name, 200) for name in _words(names)]
+    def _sync(self, then: str | None, files: list[str]) -> None:
         with contextlib.suppress(DiskError):  # the submission has met it on its own side
-            self._slot.disk.sync(*files, then=None if then is None else text(then, 60))
+            self._slot.disk.sync(*files, then=then)
 
     def _log(self, said: str) -> None:
-        self._kernel.effect(self._slot, "log", text(said, 10_000))
-
-    _VERBS: ClassVar = {
-        "send": _send,
-        "timer": _set,
-        "cancel": _cancel,
-        "write": lambda self, *given: self._change("write", *given),
-        "append": lambda self, *given: self._change("append", *given),
-        "truncate": lambda self, *given: self._change("truncate", *given),
-        "rename": lambda self, *given: self._change("rename", *given),
-        "sync": _sync,
-        "log": _log,
-    }
+        self._kernel.effect(self._slot, "log", said)
 
 
 def _forwarding(handler: str) -> Any:
@@ -229,33 +187,23 @@ def _forwarding(handler: str) -> Any:
     if handler.startswith("on_timer_"):
 
         def on_timer(self: StandIn, **data: int) -> None:
-            self._ask("timer", {"name": handler[9:], "data": data.get("token")})
+            self._ask("timer", (handler, data.get("token")))
 
         return on_timer
     if handler.startswith("on_disk_"):
 
         def on_disk(self: StandIn, result: int | DiskError) -> None:
             count = None if isinstance(result, DiskError) else result
-            self._ask("disk", {"name": handler[8:], "count": count})
+            self._ask("disk", (handler, count))
 
         return on_disk
 
     def on_message(self: StandIn, msg: Message) -> None:
-        body = {
-            name: value if type(value) in wire.PLAIN else wire.encode(value)
-            for name, value in msg.body.items()
-        }
-        self._ask("message", {"message": [msg.kind, msg.src, msg.dst, msg.id, msg.re, body]})
+        # Not the whole tuple: a node must not learn the true times at which it was sent and came.
+        values = wire.packed(msg[FIRST_FIELD:])
+        self._ask("message", (msg.kind, msg.fields, msg.re is not None, msg[1:4], values))
 
     return on_message
-
-
-def _timer_data(token: Any) -> dict[str, int]:
-    if token is None:
-        return {}
-    if type(token) is not int:
-        raise TypeError
-    return {"token": token}
 
 
 def _state_of(stream: random.Random) -> str:
@@ -263,27 +211,8 @@ def _state_of(stream: random.Random) -> str:
     return base64.b64encode(struct.pack("<625I", *stream.getstate()[1])).decode()
 
 
-def _words(data: Any) -> Iterable[Any]:
-    if type(data) is not list or len(data) > 200:
-        raise TypeError
-    return data
-
-
-def text(data: Any, most: int) -> str:
-    """Return `data` when it is text; what is too long is cut."""
-    if type(data) is not str:
-        raise wire.WireError("something that is not text")
-    return data[:most]
-
-
-def _number(data: Any) -> float:
-    if type(data) not in (int, float):
-        raise TypeError
-    return data
-
-
 def _service(data: Any) -> float:
     """Return `data` when it is a time in ms that handlers can take."""
-    if not 0 <= _number(data) < float("inf"):
+    if not 0 <= number(data) < float("inf"):
         raise TypeError
     return data

@@ -1,4 +1,7 @@
-"""What the judge and a node's process say to each other: lines of JSON, and nothing trusted.
+"""What the judge and a node's process say to each other.
+
+The judge sends batches of events in Python's `marshal` format, which is fast but safe to read only
+from a trusted writer. A node's process answers with lines of JSON, of which nothing is trusted.
 
 Values cross as JSON with a tag where JSON has no word: tuples, sets, dictionaries with any keys,
 bytes, infinities, named tuples, enumerations and frozen dataclasses. Types that a submission
@@ -11,13 +14,15 @@ from __future__ import annotations
 import enum
 import json
 import keyword
+import marshal
 import math
 import re
 from collections import namedtuple
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import fields, is_dataclass, make_dataclass
 from functools import lru_cache
-from typing import Any
+from json.encoder import c_make_encoder, encode_basestring_ascii
+from typing import Any, BinaryIO
 
 from dsviz.sim.values import FrozenDict, frozen
 
@@ -27,6 +32,7 @@ MAX_LINE = 1_000_000  # bytes
 #: than would have fitted into it if they had been written.
 ZEROS = re.compile(rb"\0{64,}")
 LEAST_ZEROS, MOST_BYTES, MOST_ZEROED = 2_560, 65_536, 200
+ZEROED = re.compile(rb'\{\s*"(?:z|\\u007[aA])"')  # every way in which JSON can spell that tag
 MAX_DEPTH = 40
 MAX_FIELDS = 40
 NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]{0,59}")
@@ -42,14 +48,52 @@ class WireError(Exception):
     """A line or a value that is not what it should be. The message says what is wrong with it."""
 
 
-# Made once: json.dumps makes one for each line, and looks for cycles, which frozen values have not.
-_text_of = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+# Made once: json.dumps and JSONEncoder make one for each line, which takes as long as encoding it.
+# It does not look for cycles, which frozen values have not.
+_chunks_of = c_make_encoder(
+    None, json.JSONEncoder().default, encode_basestring_ascii, None, ":", ",", False, False, True
+)
 _first_value_in = json.JSONDecoder().raw_decode
+
+
+#: (what, run, the node's time, un-synced writes, unusual conditions or None, details). The first is
+#: "start", "message", "timer", "disk" or "describe".
+Event = tuple[str, int, float, int, "dict[str, Any] | None", Any]
+
+# This version of the format keeps no references, so equal values give equal bytes.
+MARSHAL = 2
+
+
+def batch(events: list[Event]) -> bytes:
+    """Return events as `batches` reads them."""
+    data = marshal.dumps(events, MARSHAL)
+    return len(data).to_bytes(4) + data
+
+
+def batches(stream: BinaryIO) -> Iterator[list[Event]]:
+    """Yield the events that the judge sends, until it closes the stream."""
+    while size := stream.read(4):
+        yield marshal.loads(stream.read(int.from_bytes(size)))
+
+
+def packed(values: tuple[Any, ...]) -> bytes | list[Any]:
+    """Return frozen values as part of an event."""
+    try:
+        return marshal.dumps(values, MARSHAL)
+    except ValueError:  # it only knows built-in types
+        return [value if type(value) in PLAIN else encode(value) for value in values]
+
+
+def unpacked(data: bytes | list[Any], types: Types) -> tuple[Any, ...]:
+    """Return the values that the judge has `packed`."""
+    if isinstance(data, bytes):
+        return marshal.loads(data)
+    return tuple([value if type(value) in PLAIN else decode(value, types) for value in data])
 
 
 def dump(message: Any) -> bytes:
     """Return one line."""
-    return _text_of(message).encode() + b"\n"
+    return ("".join(_chunks_of(message, 0)) + "\n").encode()
 
 
 def load(line: bytes) -> Any:
@@ -66,7 +110,7 @@ def load(line: bytes) -> Any:
 
 def load_answer(line: bytes) -> Any:
     """Read one line of a submission's process. Raises WireError when it is not JSON, or a trap."""
-    if line.count(b'{"z":') > MOST_ZEROED:
+    if len(ZEROED.findall(line)) > MOST_ZEROED:
         raise WireError("too many zeros")
     return load(line)
 
@@ -158,7 +202,7 @@ def decode(data: Any, types: Types = lambda name: None, depth: int = 0) -> Any:
 
 
 def _list(data: Any) -> list:
-    if type(data) is not list:
+    if type(data) is not list and type(data) is not tuple:  # a tuple in what was `packed`
         raise WireError("a value that should be a list")
     return data
 

@@ -1,5 +1,7 @@
 """What crosses between the judge and a node's process, and what is refused there."""
 
+import io
+
 import pytest
 
 from dsviz.grading.sandbox import wire
@@ -82,3 +84,26 @@ def test_a_short_line_cannot_stand_for_much_memory():
 def test_nothing_is_refused_that_would_fit_into_a_line_without_counting():
     smallest = wire.LEAST_ZEROS * 2  # characters, if it were written
     assert wire.MOST_ZEROED * smallest > wire.MAX_LINE
+
+
+@pytest.mark.parametrize("tag", [b'{ "z"', b'{"\\u007a"', b'{\t"\\u007A" '])
+def test_zeros_are_limited_however_their_tag_is_spelled(tag):
+    def line(count):
+        return b"[" + b",".join([tag + b":[65536]}"] * count) + b"]"
+
+    assert wire.decode(wire.load_answer(line(1))[0]) == bytes(65_536)
+    with pytest.raises(wire.WireError, match="too many zeros"):
+        wire.load_answer(line(wire.MOST_ZEROED + 1))
+
+
+@pytest.mark.parametrize(
+    "value",
+    [1.0, True, float("inf"), b"\0" * 9_000, [[1, "é"], {2}], {"a": [1, (2,)]}, [{"a": {3}}]],
+    ids=lambda value: repr(value)[:20],
+)
+def test_values_reach_a_node_unchanged(value):
+    sent = (None, frozen(value))
+    stream = io.BytesIO(wire.batch([("message", 0, 0.0, 0, None, wire.packed(sent))]) * 2)
+    first, second = wire.batches(stream)
+    assert first == second
+    assert repr(wire.unpacked(first[0][5], lambda name: None)) == repr(sent)
