@@ -8,19 +8,23 @@ from __future__ import annotations
 
 import dataclasses
 import re
+from collections.abc import Mapping
 from functools import lru_cache
 from pathlib import Path
 
 from labtools import ROOT, Answer
 
 from dsviz.grading.blame import Blame, in_this_process
+from dsviz.grading.dependencies import essence
 from dsviz.grading.feedback import Reporter
 from dsviz.grading.grade import grade, mark_questions
-from dsviz.grading.lab import Lab, Result
+from dsviz.grading.lab import Lab, Result, lab_named
+from dsviz.grading.outline import Outline
 from dsviz.grading.run import Runs, run_check
 from dsviz.grading.scoring import scored
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission, read_submission
+from dsviz.grading.swaps import Swap
 
 FEW = 8  # hidden seeds: directed situations refuse a wrong answer at each of them
 
@@ -70,16 +74,40 @@ def blamed(cause: str) -> list[str]:
     return [alone[1]]
 
 
+def _essence(code: Mapping[str, str]) -> list[str]:
+    return [essence(one) for tree in Outline(code).trees.values() for one in tree.body]
+
+
+@lru_cache(maxsize=1)
+def _reference(slug: str) -> tuple[dict[str, str], Runs]:
+    return solution(lab_named(slug)).code(), Runs()
+
+
+class SharingBlame(Blame):
+    """Most wrong answers are the reference with one method changed. Swapping that method back
+    gives the reference again, so its runs are made once for all of them."""
+
+    def __init__(self, submission: Submission) -> None:
+        super().__init__(submission.code(), in_this_process)
+        self._slug = submission.lab.slug
+
+    def runs_of(self, swap: Swap) -> Runs:
+        code, runs = _reference(self._slug)
+        return runs if _essence(swap.code) == _essence(code) else super().runs_of(swap)
+
+
 def _marked(submission: Submission) -> Result:
     lab, runs, code = submission.lab, Runs(), submission.code()
     classes = executed(compiled(code))
-    reporter = Reporter(code, Blame(code, in_this_process))
+    reporter = Reporter(code, SharingBlame(submission))
 
-    def run(check, reporter=reporter):
+    def run(check, explain=True):
         if not set(check.needs) <= set(classes):  # as the sandbox says of a class that is missing
             return check.failed("a class is not defined.")
-        return run_check(lab, check, classes, True, clock=lambda: 0.0, runs=runs, author=reporter)
+        return run_check(
+            lab, check, classes, True, lambda: 0.0, runs=runs, author=reporter, explain=explain
+        )
 
     marks = [run(check) for check in lab.checks if check.points]
     answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
-    return scored(lab, marks, answered, lambda check: run(check, Reporter({})))
+    return scored(lab, marks, answered, lambda check: run(check, explain=False))

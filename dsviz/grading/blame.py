@@ -73,10 +73,14 @@ class Blame:
             pass
         return None
 
+    def runs_of(self, swap: Swap) -> Runs:
+        """Return the runs that have been made with this swap."""
+        return self._runs[swap.part]
+
     def _cures(self, failure: Failure, swaps: Iterable[Swap], cleared: set[str]) -> Iterator[Cure]:
         """Yield the swaps that cure the failure. Add to `cleared` those that leave it as it is."""
         for swap in swaps:
-            lab, check, runs = failure.lab, failure.check, self._runs[swap.part]
+            lab, check, runs = failure.lab, failure.check, self.runs_of(swap)
             try:
                 with self._load(swap.code, check) as (classes, runner):
                     scenario = with_classes(failure.case.scenario, classes)

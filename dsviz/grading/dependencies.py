@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from copy import deepcopy
+from functools import lru_cache
 
 from dsviz.grading.outline import Outline
 
@@ -125,6 +126,7 @@ def named(definitions: Iterable[str], member: str) -> set[str]:
     return {name for name in definitions if name.endswith(f".{member}")}
 
 
+@lru_cache(maxsize=512)
 def essence(definition: ast.AST) -> str:
     """Return a definition without its docstrings, comments and layout."""
     copy = deepcopy(definition)

@@ -56,7 +56,7 @@ def grade(
             for future in [threads.submit(work) for _ in range(min(at_once, len(checks)))]:
                 future.result()
         answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
-        with Bench(submission, runs, Reporter({})) as bench:  # a step only has to pass or fail
+        with Bench(submission, runs, explain=False) as bench:  # a step only has to pass or fail
             result = scored(lab, [marks[place] for place in sorted(marks)], answered, bench.mark)
     refuse_if_too_new(submission.written, result)
     return Result(lab.slug, result.marks, submission.notes + result.notes, isolation())
@@ -92,8 +92,13 @@ class Bench:
     """
 
     def __init__(
-        self, submission: Submission, runs: Runs | None = None, author: Reporter | None = None
+        self,
+        submission: Submission,
+        runs: Runs | None = None,
+        author: Reporter | None = None,
+        explain: bool = True,
     ) -> None:
+        self._explain = explain
         self._author = sandboxed_author(submission) if author is None else author
         self._submission = submission
         self._runs = Runs() if runs is None else runs
@@ -119,7 +124,17 @@ class Bench:
                 self._host = Host(self._submission.code())
             host = self._host
             classes, clock = self._classes(host, check), host.stopwatch()
-            return run_check(lab, check, classes, True, clock, host.ahead, self._runs, self._author)
+            return run_check(
+                lab,
+                check,
+                classes,
+                True,
+                clock,
+                host.ahead,
+                self._runs,
+                self._author,
+                self._explain,
+            )
         except Stopped as stopped:
             return check.failed(f"the submission {stopped}.")
         except InfrastructureError:

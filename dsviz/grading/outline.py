@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import linecache
 from collections.abc import Iterator, Mapping
+from functools import lru_cache
 from typing import NamedTuple
 
 SENDING = ("send", "reply", "broadcast")
@@ -21,6 +22,12 @@ class Method(NamedTuple):
         return f"{self.owner}.{self.node.name}"
 
 
+@lru_cache(maxsize=32)
+def _parsed(source: str) -> ast.Module:
+    """Blame reads the same cells many times. The trees are shared, so nobody may change them."""
+    return ast.parse(source)
+
+
 class Outline:
     """The classes and methods in some cells, by name. A cell that does not parse has none."""
 
@@ -29,7 +36,7 @@ class Outline:
         self.classes: dict[str, tuple[str, ast.ClassDef]] = {}
         for cell, source in code.items():
             try:
-                self.trees[cell] = ast.parse(source)
+                self.trees[cell] = _parsed(source)
             except (SyntaxError, ValueError, RecursionError, MemoryError):
                 continue
             for node in self.trees[cell].body:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Collection, Iterator, Mapping
-from copy import deepcopy
+from copy import copy
 from typing import NamedTuple
 
 from dsviz.grading.dependencies import defined_by, essence
@@ -67,9 +67,9 @@ def _written(own: Outline, right: Outline, needs: Collection[str]) -> list[str]:
 
 def _class_with(own: Outline, method: Method, instead: list[ast.FunctionDef]) -> ast.ClassDef:
     cls = own.classes[method.owner][1]
-    changed = deepcopy(cls)
+    changed = copy(cls)
     place = cls.body.index(method.node)
-    changed.body[place : place + 1] = instead
+    changed.body = [*cls.body[:place], *instead, *cls.body[place + 1 :]]
     return changed
 
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import gc
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 
 FEW, MANY = 10_000, 2_000_000  # objects
 SELDOM = 100_000  # new objects between two searches; Python's default is 700
 _never_looked_at = 0  # how many objects the collector was kept from since it last looked at all
+_blocks_alive = 0  # allocated memory blocks right after that
 
 
 @contextmanager
@@ -43,15 +45,16 @@ def _call_old() -> None:
 
     What is old it looks at only if enough has come of age in the ordinary way, and a run that is
     over is a cycle that nobody else takes away: so now and then it looks at everything.
+    That is put off until the heap has doubled, because most objects are freed without it.
     """
-    global _never_looked_at
+    global _never_looked_at, _blocks_alive
     young = gc.get_count()[0]
     if young < FEW:
         return
     _never_looked_at += young
-    if _never_looked_at < MANY:
+    if _never_looked_at < MANY or sys.getallocatedblocks() < 2 * _blocks_alive:
         gc.freeze()
         gc.unfreeze()
     else:
         gc.collect()
-        _never_looked_at = 0
+        _never_looked_at, _blocks_alive = 0, sys.getallocatedblocks()

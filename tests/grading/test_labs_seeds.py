@@ -7,7 +7,7 @@ from random import Random
 import pytest
 from labtools import Answer, answers, independent_solutions
 from marked import result, solution
-from matrix import paid, refuses
+from matrix import paid
 
 from dsviz.grading.lab import Check, Lab, all_labs
 from dsviz.grading.run import Runs, judged, run_check
@@ -24,15 +24,23 @@ def by_name(answer: Answer) -> str:
 def test_a_wrong_answer_is_refused_at_every_seed(answer):
     """Directed situations, not luck: each seed alone is enough, the visible ones too."""
     classes = executed(compiled(answer.code()))
+    killers = {mark.counterexample.name for mark in result(answer).marks if mark.counterexample}
     passed = {given.name for given in result(answer).marks if given.ok}
     soonest = sorted(paid(answer.lab), key=lambda check: check.name in passed)
-    kills = sum(_refused(at_seeds(answer.lab, seed), soonest, classes) for seed in SEEDS)
+    kills = sum(_refused(at_seeds(answer.lab, seed), soonest, classes, killers) for seed in SEEDS)
     assert kills / len(SEEDS) >= float(answer.about["min_kill"])
 
 
-def _refused(lab: Lab, checks: list[Check], classes) -> bool:
+def _refused(lab: Lab, checks: list[Check], classes, likely: set[str]) -> bool:
+    """Whether any case fails. Those with a `likely` name are tried first."""
     runs = Runs()
-    return any(refuses(lab, check, classes, runs) for check in checks)
+    return any(
+        not judged(check, case, runs)[1].ok
+        for first in (True, False)
+        for check in checks
+        for case in lab.cases(check, classes, hidden=True)
+        if (case.name in likely) == first
+    )
 
 
 def at_seeds(lab: Lab, *seeds: int) -> Lab:
