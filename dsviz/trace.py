@@ -107,7 +107,10 @@ class Trace:
         if rows is None or len(rows) != len(records):
             rows = records
             if any(type(record) is not tuple for record in records):
-                rows = [record if type(record) is tuple else as_row(record) for record in records]
+                rows = [  # `as_row`, inlined: grading calls this for every run
+                    r if type(r) is tuple else (r[0], r[1], "deliver", r[2], r[3], r, r[4], r[5])
+                    for r in records
+                ]
             self.__dict__["_rows"] = rows
         return rows
 

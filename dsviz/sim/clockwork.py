@@ -286,7 +286,7 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
             if not ms >= 0.0:
                 raise DsvizError(f"{name}: timer {timer!r} needs ms of 0 or more, not {ms!r}")
             if late:
-                kernel._later(slot, partial(set_timer, timer, ms, **data))
+                kernel._later(slot, partial(slot.verbs["set_timer"], timer, ms, **data))
                 return
             seq = number
             number = seq + 1
@@ -316,7 +316,7 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
 
         def cancel_timer(timer: str, /, **data: Any) -> None:
             if late:
-                kernel._later(slot, partial(cancel_timer, timer, **data))
+                kernel._later(slot, partial(slot.verbs["cancel_timer"], timer, **data))
             elif data:
                 for item in data.items():
                     key = (timer, item)

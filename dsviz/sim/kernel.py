@@ -114,6 +114,19 @@ class Kernel(Timing):
         self._works.let_go()
         return records
 
+    def dismantle(self) -> None:
+        """Break the cycles between kernel, slots and nodes. None of them can be used afterward.
+
+        They are then freed at once, and the next run reuses memory that is still in the cache.
+        """
+        self._works.put_back()
+        self._coming.clear()
+        for slot in self.slots.values():
+            slot.on_timer.clear()
+            for name in Slot.__slots__:
+                setattr(slot, name, None)
+        vars(self).clear()
+
     def run_on(self, until: float) -> list[tuple]:
         """Let everything happen up to `until` ms, and return the records of a run that ends there.
 

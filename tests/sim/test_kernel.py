@@ -4,6 +4,7 @@ import gc
 import os
 import subprocess
 import sys
+import weakref
 from itertools import pairwise
 from pathlib import Path
 
@@ -420,5 +421,21 @@ def test_a_run_that_is_over_keeps_no_records():
         del trace
         lists = [found for found in gc.get_objects() if type(found) is list]
         assert not [found for found in lists if len(found) == many]
+    finally:
+        gc.enable()
+
+
+def test_a_dismantled_run_is_freed_without_the_collector():
+    gc.disable()
+    try:
+        nodes = {"a": Pinger(to="b", count=5), "b": Ponger()}
+        kernel = Kernel(nodes, Network(), 1, (), 0.0)
+        kernel.run(1000)
+        records = kernel.hand_over()
+        left = [weakref.ref(kernel), *(weakref.ref(slot.node) for slot in kernel.slots.values())]
+        kernel.dismantle()
+        del kernel
+        assert [ref() for ref in left] == [None] * 3
+        assert len(records) > 10
     finally:
         gc.enable()
