@@ -4,6 +4,7 @@ import ast
 import subprocess
 import sys
 from collections.abc import Iterator
+from functools import cache
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 
@@ -87,12 +88,18 @@ def part_of(module: str) -> str:
     return "lab" if parts[1] in ("concepts", "dives") and in_lab else parts[1]
 
 
+@cache
+def import_statements(source: str) -> list[ast.Import | ast.ImportFrom]:
+    found = ast.walk(ast.parse(source))
+    return [node for node in found if isinstance(node, ast.Import | ast.ImportFrom)]
+
+
 def imported(source: str, module: str, is_package: bool) -> Iterator[tuple[int, str]]:
     """Yield (line, imported module) for every import, those inside functions included."""
-    for node in ast.walk(ast.parse(source)):
+    for node in import_statements(source):
         if isinstance(node, ast.Import):
             yield from ((node.lineno, alias.name) for alias in node.names)
-        elif isinstance(node, ast.ImportFrom):
+        else:
             base = absolute(node, module, is_package)
             # "from dsviz import trace" and "from dsviz.sim import node" may each name a module.
             yield from ((node.lineno, f"{base}.{alias.name}") for alias in node.names)

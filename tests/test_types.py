@@ -22,6 +22,8 @@ def copy(tmp_path_factory):
     for file in ("pyproject.toml", "mypy-older.txt", "tests/run.sh"):
         (folder / file).parent.mkdir(exist_ok=True)
         shutil.copy(ROOT / file, folder / file)
+    if (ROOT / ".mypy_cache").is_dir():  # mypy checks again whatever differs from the lint step's
+        shutil.copytree(ROOT / ".mypy_cache", folder / ".mypy_cache")
     return folder
 
 
