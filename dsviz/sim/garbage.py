@@ -9,8 +9,8 @@ from contextlib import contextmanager
 
 FEW, MANY = 10_000, 2_000_000  # objects
 SELDOM = 100_000  # new objects between two searches; Python's default is 700
-_never_looked_at = 0  # how many objects the collector was kept from since it last looked at all
-_blocks_alive = 0  # allocated memory blocks right after that
+_never_looked_at = 0  # how many objects the collector was kept from since the last check
+_blocks_alive = 0  # allocated memory blocks after the last full collection
 
 
 @contextmanager
@@ -52,9 +52,11 @@ def _call_old() -> None:
     if young < FEW:
         return
     _never_looked_at += young
-    if _never_looked_at < MANY or sys.getallocatedblocks() < 2 * _blocks_alive:
-        gc.freeze()
-        gc.unfreeze()
-    else:
-        gc.collect()
-        _never_looked_at, _blocks_alive = 0, sys.getallocatedblocks()
+    if _never_looked_at >= MANY:
+        _never_looked_at = 0
+        if sys.getallocatedblocks() >= 2 * _blocks_alive:
+            gc.collect()
+            _blocks_alive = sys.getallocatedblocks()
+            return
+    gc.freeze()
+    gc.unfreeze()

@@ -125,7 +125,10 @@ class Lockstep:
 
 
 def fitting(places: Sequence[int], sizes: Sequence[int]) -> list[int]:
-    """Return the first places whose sizes are no more than `WINDOW` together; at least one."""
+    """Return the first places whose sizes are no more than `WINDOW` together; at least one.
+
+    The judge does not need this. It is here for programs written against earlier releases.
+    """
     if sum(sizes) <= WINDOW:
         return list(places)
     total, fit = 0, 0
