@@ -26,7 +26,7 @@ T = TypeVar("T")
 Answer = bytes
 Question = tuple[Channel, wire.Event]
 
-RAMP = 4  # how many more runs may be under way after each result
+RAMP = 2  # how many more runs may be under way after each result
 WAKE = 16  # turns after which a run that skips its turn is resumed
 
 
