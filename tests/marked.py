@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import re
 from collections.abc import Mapping
-from functools import lru_cache
+from functools import cache, lru_cache
 from pathlib import Path
 
 from labtools import ROOT, Answer
@@ -51,9 +51,14 @@ def result(answer: Answer) -> Result:
     return results[answer.path]
 
 
+@cache
+def _master(slug: str) -> Submission:
+    return read_submission(ROOT / "solutions" / slug / f"{slug}.ipynb")
+
+
 def solution(lab: Lab) -> Submission:
     """Return a lab's master."""
-    return read_submission(ROOT / "solutions" / lab.slug / f"{lab.slug}.ipynb")
+    return _master(lab.slug)
 
 
 def result_of_solution(lab: Lab) -> Result:

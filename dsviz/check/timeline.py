@@ -64,16 +64,17 @@ def _steps(trace: Trace) -> list[Step]:
     begun: dict[int, int] = {}
     disk: dict[int, list[tuple[int, int]]] = defaultdict(list)  # by handler: (event, position)
     sent: dict[int, Step] = {}
+    new = tuple.__new__  # half the time of calling Step, for every event of every graded run
     for position, (time, seq, what, node, _, data, info, cause) in enumerate(trace.rows):
         begun[seq] = position
         if what in ("deliver", "drop", "flight"):
             at = info[0] if what == "drop" else info
-            sent.setdefault(data.id, Step(at, "send", data.src, data, cause))
+            sent.setdefault(data.id, new(Step, (at, "send", data.src, data, cause)))
         if what in ("write", "synced"):
             disk[cause].append((seq, position))
         if what in HANDLED or what in EFFECTS:
             handler = seq if what in HANDLED else cause
-            placed.append((time, position, -1, Step(time, what, node, data, handler)))
+            placed.append((time, position, -1, new(Step, (time, what, node, data, handler))))
     for number, step in sent.items():
         earlier = [position for seq, position in disk.get(step.event, ()) if seq < number]
         placed.append((step.time, max(earlier, default=begun.get(step.event, 0)), number, step))

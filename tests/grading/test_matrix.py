@@ -47,7 +47,7 @@ def test_some_mutants_of_the_solution_are_killed(lab):
     made, excused = mutants(lab, every=7), equivalent(lab)
     assert made
     for mutant in made[:: max(1, len(made) // 5)]:
-        assert killed(mutant) or mutant.name in excused, mutant.name
+        assert mutant.name in excused or killed(mutant), mutant.name
 
 
 @pytest.mark.slow
