@@ -64,7 +64,7 @@ def _steps(trace: Trace) -> list[Step]:
     begun: dict[int, int] = {}
     disk: dict[int, list[tuple[int, int]]] = defaultdict(list)  # by handler: (event, position)
     sent: dict[int, Step] = {}
-    new = tuple.__new__  # half the time of calling Step, for every event of every graded run
+    new = tuple.__new__  # skips Step's Python constructor, for every event of every graded run
     for position, (time, seq, what, node, _, data, info, cause) in enumerate(trace.rows):
         begun[seq] = position
         if what in ("deliver", "drop", "flight"):

@@ -285,7 +285,7 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
                 kernel.refuse_timer(slot, timer)
             if not ms >= 0.0:
                 raise DsvizError(f"{name}: timer {timer!r} needs ms of 0 or more, not {ms!r}")
-            if late:
+            if late:  # through the slot: naming itself would make a cycle that outlives the run
                 kernel._later(slot, partial(slot.verbs["set_timer"], timer, ms, **data))
                 return
             seq = number

@@ -78,7 +78,7 @@ def frozen_field(kind: str, name: str, value: Any) -> Any:
 
 def frozen_fields(kind: str, body: dict[str, Any]) -> dict[str, Any]:
     """Return the fields of a message, frozen. Raises DsvizError naming the field."""
-    if type(body) is FrozenDict:
+    if type(body) is FrozenDict:  # from the sandbox, whose values were frozen as they were read
         return body
     return {
         name: value if type(value) in ATOMS else frozen_field(kind, name, value)

@@ -40,7 +40,7 @@ CPU_S = 120  # in all runs of a check; the judge's own limits are tighter
 FILES = 16  # open at once
 PIECE = 65_536  # bytes read at once
 HOLD_S = 0.02  # how long answers may be held back
-AGAIN = 10  # an exit status
+AGAIN = 10  # the exit status that asks the first process for a new fork, for other cells
 Loaded = tuple[NodeProcess | None, str | None]  # the executed cells, or why they could not be
 FIRST_USER = 1_000_000_000 + os.getpid() % 1000 * 1_000_000  # the first of the users to become
 

@@ -23,7 +23,7 @@ except ImportError:  # it makes grading faster, and is needed for nothing else
 
 T = TypeVar("T")
 
-Answer = bytes
+Answer = bytes  # the raw line, which `dsviz.grading.sandbox.answer` validates
 Question = tuple[Channel, wire.Event]
 
 RAMP = 2  # how many more runs may be under way after each result

@@ -175,7 +175,7 @@ class Nursery:
             answer = self._control.recv(5)
             if answer[:3] == b"ok ":
                 global _isolation
-                self.isolation = self.isolation.split(",")[0]
+                self.isolation = self.isolation.split(",")[0]  # a reload adds the rest again
                 if self.isolation == "limits" and shutil.which("bwrap"):
                     self.isolation += NO_BUBBLE
                 self.isolation += AS_ROOT if answer[3:4] == b"1" else ""
@@ -190,7 +190,7 @@ class Nursery:
     def reload(self, cells: Mapping[str, str]) -> bool:
         """End all nodes' processes and serve other cells. If that fails, close and return False.
 
-        This takes a tenth of the time of starting a sandbox.
+        This saves starting bubblewrap and Python again.
         """
         try:
             self._control.sendall(b"A%07d" % 0)

@@ -60,7 +60,7 @@ _first_value_in = json.JSONDecoder().raw_decode
 #: "start", "message", "timer", "disk" or "describe".
 Event = tuple[str, int, float, int, "dict[str, Any] | None", Any]
 
-# This version of the format keeps no references, so equal values give equal bytes.
+# Later versions depend on reference counts, which could change the order in which a set is rebuilt.
 MARSHAL = 2
 
 
@@ -202,7 +202,7 @@ def decode(data: Any, types: Types = lambda name: None, depth: int = 0) -> Any:
 
 
 def _list(data: Any) -> list:
-    if type(data) is not list and type(data) is not tuple:  # a tuple in what was `packed`
+    if type(data) is not list and type(data) is not tuple:  # marshal keeps `encode`'s tuples
         raise WireError("a value that should be a list")
     return data
 
