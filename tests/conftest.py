@@ -1,5 +1,6 @@
 """Options of the test run."""
 
+import gc
 import os
 import signal
 
@@ -15,6 +16,10 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # With all tests collected, a full garbage collection takes several times as long as in a notebook.
 garbage.MANY *= 3
+gc.set_threshold(20_000)
+
+#: Files whose tests only compute, in their own process, and never look at a clock.
+UNTIMED = ("test_nodes.py", "test_hunts.py", "test_hunts_everywhere.py", "test_laws.py")
 
 if "PYTEST_XDIST_WORKER" in os.environ:
     cpu.as_worker(int(os.environ["PYTEST_XDIST_WORKER"].removeprefix("gw")))
@@ -29,10 +34,12 @@ def pytest_addoption(parser):
 
 
 def pytest_collection_modifyitems(items):
-    """Say which tests stay together, one after the other, when two processes share them."""
+    """Say which tests stay together, one after the other, and which ones are untimed."""
     slugs = concepts()
     for item in items:
         item.add_marker(pytest.mark.xdist_group(_group(item, slugs)))
+        if item.path.name in UNTIMED:
+            item.add_marker(pytest.mark.untimed)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -8,6 +8,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 PY=${PY:-.venv/bin/python}
 LESSON=${LESSON:-}
+UNIT="not browser and not engine and not slow"
 
 if [ -n "$LESSON" ]; then
     known=$("$PY" -m tests.cost --concepts)
@@ -18,7 +19,8 @@ if [ -n "$LESSON" ]; then
 fi
 
 scratch=$(mktemp -d) || exit 1
-trap 'rm -rf "$scratch"' EXIT
+background=  # the process id of the untimed tests, while they run beside the steps
+trap '[ -z "$background" ] || kill -- "-$background" 2>/dev/null; rm -rf "$scratch"' EXIT
 
 # What a person has set up or answered on this machine must not change what the tests see.
 export IPYTHONDIR=$scratch/ipython JUPYTER_CONFIG_DIR=$scratch/jupyter DSVIZ_HOME=$scratch/dsviz
@@ -65,10 +67,26 @@ types() {
 unit() {
     local together=loadgroup
     [ -z "$LESSON" ] || together=loadfile
-    tests -m "not browser and not engine and not slow" -n 2 --dist $together
+    tests -m "$UNIT${background:+ and not untimed}" -n 2 --dist $together
 }
 
-# Real browsers and real servers are timed, so nothing runs beside them but each other: one worker
+# The other steps often wait, for a server or for their last worker. Unit tests that only compute
+# can use that time. They may get no CPU for minutes, hence the long timeout.
+start_untimed() {
+    DSVIZ_TEST_COST=$scratch/cost/untimed "$PY" tests/when_idle.py "$PY" -m pytest -p tests.cost \
+        --timeout=3600 tests -m "$UNIT and untimed" -n 2 --dist loadgroup >"$scratch/untimed" 2>&1 &
+    background=$!
+}
+
+finish_untimed() {
+    local code=0
+    wait "$background" || code=$?
+    background=
+    cat "$scratch/untimed"
+    return $code
+}
+
+# Real browsers and real servers are timed, so they compete only with each other: one worker
 # has a browser, the other an engine, which mostly waits. A busy machine may still starve a server
 # of seconds that it needs: what failed is tried once more, and both outcomes are in the report.
 serial() {
@@ -130,6 +148,11 @@ for step in "$@"; do
     title "$step" >/dev/null || { echo "no such step: $step (lint types unit serial notebooks labs long)" >&2; exit 2; }
 done
 
+asked=" $* "
+if [[ -z $LESSON && $asked == *" unit "* && $asked == *" serial "* ]]; then
+    start_untimed
+fi
+
 failed=()
 for step in "$@"; do
     printf '\n==== %s ====\n' "$(title "$step")"
@@ -137,6 +160,13 @@ for step in "$@"; do
     "$step" || failed+=("$step")
     echo "---- $step: ${SECONDS} s"
 done
+
+if [ -n "$background" ]; then
+    printf '\n==== tests: the untimed part of unit, which ran in the background ====\n'
+    SECONDS=0
+    finish_untimed || [[ " ${failed[*]:-} " == *" unit "* ]] || failed+=(unit)
+    echo "---- untimed: ${SECONDS} s after the last step"
+fi
 
 if [ -n "$(ls "$scratch/cost")" ]; then
     echo

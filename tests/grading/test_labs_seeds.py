@@ -55,6 +55,7 @@ def right_ones():
         yield pytest.param(answer.lab, answer.code(), id=by_name(answer))
 
 
+@pytest.mark.untimed
 @pytest.mark.parametrize(("lab", "code"), [*right_ones()])
 def test_right_answers_hold_at_other_seeds(lab, code):
     hold_in_many_runs(lab, code, 200)
