@@ -36,9 +36,10 @@ pytest() {
 }
 
 # What belongs to a concept has its slug in its name: its folder, or a parameter. It may be nothing.
+# Importing nbval takes seconds, and only the notebooks need it.
 tests() {
     local code=0
-    pytest tests ${LESSON:+-k "$LESSON"} "$@" || code=$?
+    pytest -p no:nbval tests ${LESSON:+-k "$LESSON"} "$@" || code=$?
     if [ -n "$LESSON" ] && none_is_fine $code; then return 0; fi
     return $code
 }
@@ -74,7 +75,8 @@ unit() {
 # can use that time. They may get no CPU for minutes, hence the long timeout.
 start_untimed() {
     DSVIZ_TEST_COST=$scratch/cost/untimed "$PY" tests/when_idle.py "$PY" -m pytest -p tests.cost \
-        --timeout=3600 tests -m "$UNIT and untimed" -n 2 --dist loadgroup >"$scratch/untimed" 2>&1 &
+        -p no:nbval --timeout=3600 tests -m "$UNIT and untimed" -n 2 --dist loadgroup \
+        >"$scratch/untimed" 2>&1 &
     background=$!
 }
 

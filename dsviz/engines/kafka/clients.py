@@ -244,6 +244,14 @@ class Load:
             **{f"p{q}_ms": quantile(self.took or [0.0], q / 100) for q in (50, 99)},
         }
 
+    def close(self) -> None:
+        """Disconnect without sending what is still queued.
+
+        The producer's callbacks refer to this object, so it would otherwise stay connected until
+        the next garbage collection, and keep asking for its topic.
+        """
+        vars(self).pop("_producer", None)
+
     def _send(self, number: int, part: int, acked: Callable[[int], None]) -> None:
         def told(error: Any, message: Any) -> None:
             status = outcome(error)

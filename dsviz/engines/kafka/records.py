@@ -296,7 +296,7 @@ class KafkaRecords(Live):
         step = records // lose_replies if lose_replies else 0
         lost = [begin + step * i + step // 2 for i in range(lose_replies)]
         load = Load(settings, topic, self._count(topic), lost)
-        with self._killing(kill, kill_after, lag_ms, acks) as acked:
+        with contextlib.closing(load), self._killing(kill, kill_after, lag_ms, acks) as acked:
             counts = load.run(numbers, per_second, acked, self._loser(topic))
         if kill or lose_replies:
             counts["requests"] = None  # librdkafka counts from 0 again at each new connection

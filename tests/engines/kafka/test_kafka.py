@@ -340,6 +340,7 @@ def test_where_kafka_is_missing_one_node_stands_in_and_names_its_limits(monkeypa
         one.kill("b1")
         one.start("b1")
         # The consumers ask for their topic, and a broker like this one makes what is asked for.
+        # So this also shows that the producers of `load` have disconnected.
         with pytest.raises(DsvizError, match="there is no topic 'plain'"):
             one.describe("plain")
 
