@@ -16,7 +16,7 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 
 # With all tests collected, a full garbage collection takes several times as long as in a notebook.
 garbage.MANY *= 3
-gc.set_threshold(20_000)
+gc.set_threshold(20_000)  # Python's default would spend about 8% of the time on collections
 
 #: Files whose tests only compute, in their own process, and never look at a clock.
 UNTIMED = ("test_nodes.py", "test_hunts.py", "test_hunts_everywhere.py", "test_laws.py")

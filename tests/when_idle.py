@@ -12,7 +12,7 @@ from pathlib import Path
 LOWEST = 19
 
 
-def step_back() -> None:
+def lower_priority() -> None:
     """Give this process and its future children the lowest priority that the system has."""
     # Linux shares CPU time between sessions first, and applies `nice` only within each of them.
     # Browsers, engines and sandboxes have their own sessions, so `nice` alone would not yield.
@@ -26,5 +26,5 @@ def step_back() -> None:
 
 
 if __name__ == "__main__":
-    step_back()
+    lower_priority()
     os.execvp(sys.argv[1], sys.argv[1:])

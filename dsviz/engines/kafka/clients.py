@@ -250,7 +250,7 @@ class Load:
         The producer's callbacks refer to this object, so it would otherwise stay connected until
         the next garbage collection, and keep asking for its topic.
         """
-        vars(self).pop("_producer", None)
+        del self._producer
 
     def _send(self, number: int, part: int, acked: Callable[[int], None]) -> None:
         def told(error: Any, message: Any) -> None:
