@@ -173,15 +173,19 @@ NAMES = {
     "concepts.idempotence.lab.hints.born_again": "withdrawn.idempotence",
     "concepts.idempotence.lab.hints.too_early": "withdrawn.idempotence",
     "concepts.idempotence.lab.hints.too_old": "withdrawn.idempotence",
+    "concepts.immutability.lab.LOOK": "withdrawn.immutability",
     "concepts.immutability.lab.each_version_has_one_successor": "withdrawn.immutability",
     "concepts.immutability.lab.kept_as_long_as_needed": "withdrawn.immutability",
     "concepts.immutability.lab.versions_stay_as_they_are": "withdrawn.immutability",
-    "concepts.load_balancing.lab.ADVICE": "withdrawn.load_balancing",
-    "concepts.load_balancing.lab.HINTS": "withdrawn.load_balancing",
+    **{
+        f"concepts.load_balancing.lab.{name}": "withdrawn.load_balancing"
+        for name in ("ADVICE", "HINTS", "LIMIT", "MOST", "PATIENCE", "PRICE", "REST")
+    },
     "concepts.offset_management.lab.nothing_again": "withdrawn.offset_management",
     "concepts.offset_management.lab.says_where_it_begins": "withdrawn.offset_management",
     "concepts.producer_acks.lab.refused_means_failed": "withdrawn.producer_acks",
     "concepts.producer_batching.lab.LIMITS": "withdrawn.producer_batching",
+    "concepts.producer_batching.lab.WITHIN": "withdrawn.producer_batching",
     "concepts.quorum.lab.quick_reads": "withdrawn.questions",
     "concepts.quorum.lab.two_down": "withdrawn.questions",
     "concepts.write_ahead_log.lab.batch": "withdrawn.questions",

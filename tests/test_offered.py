@@ -1,74 +1,221 @@
 """What the releases offered is still there: see `offered.py`."""
 
+import ast
 import inspect
-import re
 import subprocess
 import sys
-from functools import reduce
+import textwrap
+from collections.abc import Iterable, Iterator
+from functools import cache, reduce
 from importlib import import_module
 from importlib.util import find_spec
+from inspect import Parameter, Signature
 from pathlib import Path
+from types import ModuleType
+from typing import Any
 
 import pytest
+from offered import NOT_IMPORTABLE, attributes, public
 
-from dsviz import old_names
+from dsviz import old_names, tour
 
 GOLDEN = Path(__file__).parent / "golden"
-FIRST = (GOLDEN / "offered.txt").read_text(encoding="utf-8")
-SECOND = (GOLDEN / "offered-9be3350.txt").read_text(encoding="utf-8")
-# These run only in a sandbox, in a notebook's cell or in a browser.
-NOT_IMPORTABLE = re.compile(r"\.(grading\.child|lab\.given|web\.browser|stand_ins\.\w+)$")
+RELEASES = ("e4beee7", "9be3350", "5eb8cae")
+POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
+VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 
 
-def modules(text):
-    """Return the lines of each module by its name."""
-    parts = [part.splitlines() for part in re.split(r"\n(?=\S)", text)]
-    return {module: [line.strip() for line in lines] for module, *lines in parts}
+def modules(release: str) -> dict[str, list[str]]:
+    """Return the lines of each module of a release."""
+    found: dict[str, list[str]] = {}
+    for line in (GOLDEN / f"offered-{release}.txt").read_text(encoding="utf-8").splitlines():
+        if line.startswith(" "):
+            found[next(reversed(found))].append(line.strip())
+        else:
+            found[line] = []
+    return found
 
 
-def missing(module, lines):
+@cache
+def signature(line: str) -> Signature:
+    """Return the signature in a line such as ``run(seed, faults=...)``."""
+    return inspect.signature(eval(f"lambda {line.partition('(')[2][:-1]}: None"))
+
+
+@cache
+def instance_attributes(cls: type) -> set[str]:
+    """Return the attributes that a class declares or assigns to ``self``."""
+    try:
+        source = textwrap.dedent(inspect.getsource(cls))
+    except (OSError, TypeError):  # a built-in class
+        return set()
+    return {*inspect.get_annotations(cls), *attributes(ast.parse(source))}
+
+
+def has(owner: Any, name: str) -> bool:
+    if hasattr(owner, name) or name in getattr(owner, "__annotations__", {}):
+        return True
+    return any(name in instance_attributes(cls) for cls in getattr(owner, "__mro__", ()))
+
+
+def missing(module: ModuleType, lines: Iterable[str]) -> Iterator[str]:
     """Yield what a program that uses these names would miss."""
-    there = import_module(module)
     for line in lines:
-        name, _, wanted = line.partition("(")
+        name = line.partition("(")[0]
         *owners, last = name.split(".")
-        owner = reduce(getattr, owners, there)
-        thing = getattr(owner, last, None)
-        if not hasattr(owner, last) and last not in getattr(owner, "__annotations__", {}):
-            yield f"{module}.{name} is gone"
-        if callable(thing) and line.endswith(")"):
-            yield from changed(f"{module}.{name}", thing, wanted[:-1].split(", "))
+        owner = reduce(lambda outer, part: getattr(outer, part, None), owners, module)
+        if not has(owner, last):
+            yield f"{name} is gone"
+        elif name != line and not callable(thing := getattr(owner, last, None)):
+            yield f"{name} cannot be called"
+        elif name != line:
+            new = list(inspect.signature(thing).parameters.values())
+            if owners and inspect.isfunction(inspect.getattr_static(owner, last, None)):
+                new = new[new[0].kind in POSITIONAL :]  # without self
+            yield from changed(name, signature(line), Signature(new))
 
 
-def changed(name, function, wanted):
-    """Yield the arguments that a function no longer takes, by name or in their places."""
-    given = inspect.signature(function).parameters.values()
-    names = [one.name for one in given]
-    takes_all = any(one.kind is inspect.Parameter.VAR_KEYWORD for one in given)
-    by_place = [one for one in wanted if one and "*" not in one]
-    for place, one in enumerate(by_place):
-        if one not in names and not takes_all:
-            yield f"{name} takes no {one} any more"
-        elif one in names and "*" not in "".join(wanted) and names.index(one) > place + 1:
-            yield f"{name} takes {one} in another place"
+def missing_from_source(source: str, lines: Iterable[str]) -> Iterator[str]:
+    """Like `missing`, for a module that cannot be imported."""
+    now = {line.partition("(")[0]: line for line in public(source)}
+    for line in lines:
+        name = line.partition("(")[0]
+        if name not in now:
+            yield f"{name} is gone"
+        elif name != line:
+            yield from changed(name, signature(line), signature(now[name]))
 
 
-@pytest.mark.parametrize("module", modules(FIRST))
-def test_every_name_is_there(module):
-    assert not list(missing(module, modules(FIRST)[module]))
+def changed(name: str, old: Signature, new: Signature) -> Iterator[str]:
+    """Yield why a call that fits the old signature might not fit the new one."""
+    kinds = {one.kind for one in new.parameters.values()}
+    positions = [one.name for one in new.parameters.values() if one.kind in POSITIONAL]
+    for position, one in enumerate(old.parameters.values()):
+        if one.kind in VARIADIC:
+            if one.kind not in kinds:
+                yield f"{name} no longer takes {one}"
+        elif one.name not in new.parameters:
+            if Parameter.VAR_KEYWORD not in kinds or (
+                one.kind in POSITIONAL
+                and (Parameter.VAR_POSITIONAL not in kinds or position < len(positions))
+            ):
+                yield f"{name} no longer takes {one.name}"
+        elif one.kind in POSITIONAL and positions[position : position + 1] != [one.name]:
+            yield f"{name} takes {one.name} in another position"
+        elif new.parameters[one.name].kind < one.kind == Parameter.POSITIONAL_OR_KEYWORD:
+            yield f"{name} no longer takes {one.name} as a keyword"
+    for one in new.parameters.values():
+        before = old.parameters.get(one.name)
+        was_required = before is not None and before.default is Parameter.empty
+        if one.default is Parameter.empty and one.kind not in VARIADIC and not was_required:
+            yield f"{name} now requires {one.name}"
 
 
-def test_every_name_of_the_second_release_is_there():
-    offered = {
-        name: lines for name, lines in modules(SECOND).items() if not NOT_IMPORTABLE.search(name)
-    }
-    assert len(offered) > 400
-    assert not [gone for name, lines in offered.items() for gone in missing(name, lines)]
+def problems(module: str, lines: list[str]) -> Iterator[str]:
+    if NOT_IMPORTABLE.search(module):
+        name = module.removeprefix("dsviz.")
+        path = Path(find_spec(f"dsviz.{old_names.MODULES.get(name, name)}").origin)
+        return missing_from_source(path.read_text(encoding="utf-8"), lines)
+    return missing(import_module(module), lines)
 
 
-def test_a_name_that_is_gone_would_be_seen():
-    assert list(missing("dsviz.errors", ["Gone"])) == ["dsviz.errors.Gone is gone"]
-    assert list(missing("dsviz.errors", ["listed(names, colour)"])) != []
+@pytest.mark.parametrize("release", RELEASES)
+def test_every_name_of_a_release_still_works(release: str) -> None:
+    offered = modules(release)
+    assert len(offered) > 150
+    found = [f"{name}.{one}" for name, lines in offered.items() for one in problems(name, lines)]
+    assert not found, "\n".join(found)
+
+
+RELEASED = """
+from typing import NamedTuple
+LIMIT, REST = 3, 100
+class Batch(NamedTuple):
+    begin: float
+    end: float
+class Page:
+    title = ""
+    def __init__(self, lesson):
+        self.session = None
+    def progress(self, answers): pass
+def strip(trace, verdicts, n=2, *, theme="light", **more): pass
+"""
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "problem"),
+    [
+        ("LIMIT, REST = 3, 100", "LIMIT = 3", "REST is gone"),
+        ("def progress", "def advance", "Page.progress is gone"),
+        ("    def progress", "    @property\n    def progress", "Page.progress cannot be called"),
+        ("title =", "heading =", "Page.title is gone"),
+        ("self.session", "self.kernel", "Page.session is gone"),
+        ("class Page", "class Sheet", "Page.progress is gone"),
+        ("end: float", "end: float\n    retried: bool", "Batch now requires retried"),
+        ("self, lesson", "self, lesson, post", "Page now requires post"),
+        ("self, answers", "self, given", "Page.progress no longer takes answers"),
+        ("self, answers", "self", "Page.progress no longer takes answers"),
+        ("answers)", "answers, /)", "Page.progress no longer takes answers as a keyword"),
+        ("n=2", "n", "strip now requires n"),
+        ("n=2", "stops=(), n=2", "strip takes n in another position"),
+        ("n=2, *", "*, n=2", "strip takes n in another position"),
+        ("n=2", "count=2", "strip no longer takes n"),
+        ("theme=", "stops, theme=", "strip now requires stops"),
+        (", **more", "", "strip no longer takes **more"),
+        ("n=2", "n=2, stops=()", None),
+        ("end: float", "end: float\n    retried: bool = False", None),
+    ],
+)
+def test_each_kind_of_change_is_noticed(
+    old: str, new: str, problem: str | None, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def load(name: str, source: str) -> ModuleType:
+        module = ModuleType(name)
+        module.__file__ = str(tmp_path / f"{name}.py")
+        Path(module.__file__).write_text(source, encoding="utf-8")
+        monkeypatch.setitem(sys.modules, name, module)
+        exec(compile(source, module.__file__, "exec"), vars(module))
+        return module
+
+    assert old in RELEASED
+    lines = public(RELEASED, load("released", RELEASED))
+    found = list(missing(load("edited", RELEASED.replace(old, new)), lines))
+    assert problem in found if problem else not found
+
+
+def test_a_change_to_a_module_that_cannot_be_imported_is_noticed() -> None:
+    edited = RELEASED.replace("REST", "PAUSE").replace("n=2", "n")
+    found = list(missing_from_source(edited, public(RELEASED)))
+    assert found == ["REST is gone", "strip now requires n"]
+
+
+def test_withdrawn_constants_keep_their_values() -> None:
+    from dsviz.concepts.immutability.lab import LOOK
+    from dsviz.concepts.load_balancing.lab import LIMIT, MOST, PATIENCE, PRICE, REST
+    from dsviz.concepts.producer_batching.lab import WITHIN
+
+    assert (LOOK, LIMIT, MOST, PATIENCE, PRICE, REST, WITHIN) == (20, 3, 30, 40, 10, 100, 140)
+
+
+def test_a_film_strip_without_stops_shows_the_key_moments() -> None:
+    from dsviz.draw.cluster import film_strip_png
+    from dsviz.widgets.stored import film_strip
+
+    trace = tour.cluster().run(1)
+    assert film_strip(trace, ()) == film_strip_png(trace, (), n=2)
+
+
+def test_a_page_counts_progress_from_saved_answers() -> None:
+    from dsviz.web.browser import Page
+
+    page = Page.__new__(Page)  # the constructor needs the browser's file system
+    found = page.progress('{"04-quorum/E1": 3, "04-quorum/Q1": {"tried": ["a"]}}')
+    assert [part[:2] for part in found["04-quorum"]["parts"]] == [
+        ["predictions", 1],
+        ["quiz", 1],
+        ["interview", 0],
+    ]
+    assert found["04-quorum"]["share"] > found["03-failover"]["share"] == 0
 
 
 def test_old_and_new_name_are_one_module():

@@ -11,8 +11,11 @@ from typing import Any
 import anywidget  # the stand-in, as the next one
 import ipywidgets
 
+from dsviz.answers import current
+from dsviz.content import content, lessons
 from dsviz.web.session import Output, Session, leave_out_pictures
 from dsviz.widgets.kit.prediction import Outcome
+from dsviz.widgets.kit.progress import counted
 from dsviz.widgets.kit.run_book import RunBook
 from dsviz.widgets.pasting import use_names
 
@@ -57,6 +60,18 @@ class Page:
         """Take a click on a widget whose cell has been prepared or run."""
         self.session.widgets[name].hear(json.loads(message))
         self._keep_answers()
+
+    def progress(self, answers: str) -> dict[str, Any]:
+        """Return how far a reader with these saved answers is in each lesson."""
+        saved = json.loads(answers)
+        found = {slug: counted(content(slug), current(saved, f"{slug}/")) for slug in lessons()}
+        return {
+            slug: {
+                "share": one.share,
+                "parts": [[name, *count] for name, count in vars(one).items()],
+            }
+            for slug, one in found.items()
+        }
 
     def _for_page(self, output: Output) -> Output:
         if output["kind"] != "widget":

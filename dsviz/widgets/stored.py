@@ -10,7 +10,9 @@ from dsviz.draw.export import to_html
 from dsviz.trace import Trace
 
 
-def film_strip(trace: Trace, verdicts: Sequence[Any], stops: Mapping[float, str]) -> bytes | None:
+def film_strip(
+    trace: Trace, verdicts: Sequence[Any], stops: Mapping[float, str] | None = None
+) -> bytes | None:
     """Return two frames as a picture, or None where matplotlib is missing (JupyterLite).
 
     They are the middle and the last of the `stops` of a guided run, each under its sentence,
@@ -20,7 +22,7 @@ def film_strip(trace: Trace, verdicts: Sequence[Any], stops: Mapping[float, str]
         from dsviz.draw.cluster import film_strip_png
     except ImportError:
         return None
-    times = sorted(stops)
+    times = sorted(stops or ())
     moments = sorted({times[(len(times) - 1) // 2], times[-1]}) if stops else None
     # Only two, because a notebook stores one picture for each player.
     return film_strip_png(trace, verdicts, n=2, moments=moments, captions=stops)

@@ -8,6 +8,9 @@ from dsviz.check.verdict import Verdict
 from dsviz.grading.lab import Hint
 from dsviz.trace import Trace
 
+PATIENCE, LIMIT, REST = 40, 3, 100
+PRICE, MOST = 10, 30
+
 ADVICE = {
     "only": "If nearly all look ill, is it the servers? And who does the work if you believe it?",
     "busiest": "When is a try no longer in flight, however it ended? Which two do you compare?",

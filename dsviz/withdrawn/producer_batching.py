@@ -5,3 +5,4 @@ from __future__ import annotations
 from dsviz.concepts.producer_batching.lab.promises import leaves_in_time, small_batches
 
 LIMITS = (small_batches, leaves_in_time)
+WITHIN = 140  # ms until a record is stored when nothing fails

@@ -31,8 +31,8 @@ class Batch(NamedTuple):
     end: float
     seq: int
     values: tuple[str, ...]
-    confirmed: float
-    retried: bool
+    confirmed: float = float("inf")
+    retried: bool = False
 
 
 def sent(trace: Trace, kind: str) -> list[Sent]:
