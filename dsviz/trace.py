@@ -28,7 +28,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from dsviz.columns import Columns
@@ -244,6 +244,36 @@ class Trace:
         except (ValueError, KeyError, TypeError, IndexError) as error:
             raise DsvizError(f"line {number} is not part of a trace ({error})") from None
         return trace
+
+
+def _exceptions(trace: Trace) -> list[tuple]:
+    """Return the rows of the crashes that a handler caused by raising an exception."""
+    return [r for r in trace.records if r[2] == "crash" and type(r) is tuple and r[5]]
+
+
+def _exception_text(row: tuple) -> str:
+    """Return which node raised an exception, when, in which line, and what it says."""
+    *where, error = row[5].splitlines()
+    place = where[-1].rstrip(":") if where else "before its first line"
+    return f"{row[3]} crashed at {row[0]:,.0f} ms {place}: {error}"
+
+
+def _exception_note(trace: Trace) -> str:
+    """Return a sentence about the first exception of a run, or "" if there is none.
+
+    A DiskError does not count: it is an injected fault, and crashing is the right response to it.
+    """
+    for row in _exceptions(trace):
+        if not row[5].splitlines()[-1].startswith("DiskError:"):
+            return f"A handler raised an exception, so {_exception_text(row).rstrip('.')}."
+    return ""
+
+
+def _with_note(verdict: Any, note: str) -> Any:
+    """Add `_exception_note` to a verdict: a node that has crashed passes most checks."""
+    if not note or not hasattr(verdict, "sentence") or verdict.check == "no errors":
+        return verdict
+    return replace(verdict, sentence=f"{verdict.sentence} {note}".strip())
 
 
 # Faults are defined a floor above; that module puts its reader here when it is imported. Until

@@ -17,6 +17,7 @@ from dsviz.grading.lab import Check, Lab, Mark, all_labs, lab_named, table
 from dsviz.grading.rehearsal import objection
 from dsviz.grading.run import Runs, run_check
 from dsviz.grading.submission import submitted
+from dsviz.sim._watchdog import StuckHandlerError
 from dsviz.sim.node import Node
 
 #: Shows a counterexample: called as ``play(scenario, seed=..., title=..., at=...)``,
@@ -141,6 +142,8 @@ def _mark(
         return one.failed(f"not yet: pass the class {listed(missing)} to check().")
     try:
         return run_check(lab, one, classes, hidden=False, runs=runs, author=author)
+    except StuckHandlerError:  # every other check would wait for the same loop
+        raise
     except DsvizError as error:  # an option that a class does not have, and the like
         return one.failed(f"not yet: {error}.")
 

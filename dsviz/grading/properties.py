@@ -14,7 +14,7 @@ from dsviz.check.linearizability import linearizable as judge
 from dsviz.check.verdict import Verdict
 from dsviz.grading.register import Register, Served
 from dsviz.history import History, Operation
-from dsviz.trace import Trace
+from dsviz.trace import Trace, _exception_text, _exceptions
 
 PATIENCE = 400.0  # ms within which an operation must be answered once nothing is in its way
 WAITS = 900.0  # ms that a client is ready to wait: to refuse before that needs a reason
@@ -22,12 +22,8 @@ WAITS = 900.0  # ms that a client is ready to wait: to refuse before that needs 
 
 def no_errors(trace: Trace) -> Verdict:
     """Judge: no handler raised an exception."""
-    for row in trace.rows:
-        if row[2] == "crash" and row[5]:
-            *where, error = row[5].splitlines()
-            place = where[-1].rstrip(":") if where else "before its first line"
-            sentence = f"{row[3]} crashed at {row[0]:,.0f} ms {place}: {error}"
-            return Verdict("no errors", "violated", sentence, row[0], (row[1],))
+    for row in _exceptions(trace):
+        return Verdict("no errors", "violated", _exception_text(row), row[0], (row[1],))
     return Verdict("no errors", "ok", "No handler raised an exception.")
 
 

@@ -30,6 +30,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Protocol
 
 from dsviz.errors import DsvizError
 from dsviz.message import Message, Shape, shape
+from dsviz.sim._mistakes import check_envelope, check_result
 from dsviz.sim.values import ATOMS, frozen_field, frozen_fields
 
 if TYPE_CHECKING:
@@ -213,10 +214,15 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
                 if type(value) not in ATOMS:
                     body = frozen_fields(kind, body)
                     break
-            link = links.get(dst) or kernel.link(src, dst)
             shapes, fields = sends if re is None else replies, tuple(body)
-            made = shapes.get(kind)
+            try:
+                link = links.get(dst) or kernel.link(src, dst)
+                made = shapes.get(kind)
+            except (TypeError, DsvizError):
+                check_envelope(dst, kind)
+                raise
             if made is None or made[0].fields != fields:
+                check_envelope(dst, kind)
                 made = shapes[kind] = shape(kind, fields, re is not None)
             seq = number
             number = seq + 1
@@ -246,7 +252,7 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
                 made, count, pick = sends[kind]
                 low, span, random, to = quick[dst]
                 value = body[pick] if count == 1 else pick(body)
-            except KeyError:
+            except (KeyError, TypeError):
                 post(dst, kind, body, None)
                 return
             if count != len(body) or late:
@@ -361,7 +367,8 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
                         handler = slot.dispatch[made] = slot.handlers[made.kind]
                     records.append(record)
                     try:
-                        handler(record)
+                        if (result := handler(record)) is not None:
+                            check_result(result)
                         if late:
                             kernel._wait_for_disk(slot)
                         elif slot.watched:
@@ -374,10 +381,8 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
                     continue
                 records.append(record)
                 try:  # as above for messages: one function for both would be a call for each event
-                    if data:
-                        handler(**data)
-                    else:
-                        handler()
+                    if (result := handler(**data) if data else handler()) is not None:
+                        check_result(result)
                     if late:
                         kernel._wait_for_disk(slot)
                     elif slot.watched:

@@ -7,6 +7,7 @@ from random import Random
 from typing import Any
 
 from dsviz.errors import DsvizError, listed
+from dsviz.sim._mistakes import check_result
 from dsviz.sim.clockwork import clockwork
 from dsviz.sim.network import Link, Network
 from dsviz.sim.slot import Slot, explained
@@ -64,7 +65,8 @@ class Events:
         if not slot.at_once:
             self._works.ahead(slot.work())
         try:
-            handler(*args, **data)
+            if (result := handler(*args, **data)) is not None:
+                check_result(result)
             if self._works.lead():
                 self._wait_for_disk(slot)
             elif slot.watched:

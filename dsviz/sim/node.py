@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 
 from dsviz.errors import DsvizError, listed
 from dsviz.history import request_text
+from dsviz.sim._mistakes import WhileRunning
 from dsviz.sim.latency import Latency
 from dsviz.trace import Message
 
@@ -50,6 +51,7 @@ class Node:
     _kernel: Host
     _slot: Place
     _post: Callable[[str, str, dict[str, Any], int | None], int]  # its slot's way to send
+    _remote: ClassVar[bool] = False  # whether its handlers run in another process
     _PROVIDED = frozenset({"name", "now", "disk", "random", "peers", "shows"})
 
     def __init__(self, **options: Any) -> None:
@@ -156,6 +158,11 @@ class Node:
     def __repr__(self) -> str:
         options = ", ".join(f"{k}={v!r}" for k, v in self.__dict__.items() if k in _visible(self))
         return f"{type(self).__name__}({options})"
+
+
+# Not a __getattr__, which would slow down every attribute of every node.
+for _name in ("name", "disk", "_kernel", "_slot", "_post"):
+    setattr(Node, _name, WhileRunning())
 
 
 def _visible(node: Node) -> list[str]:

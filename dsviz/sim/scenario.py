@@ -13,7 +13,7 @@ from dsviz.sim.kernel import Kernel
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.recorder import Recorder, has_views
-from dsviz.trace import Trace
+from dsviz.trace import Trace, _exception_note, _with_note
 
 # A check returns a `dsviz.check.Verdict`; judges stand beside the simulator, not below it.
 Check = Callable[[Trace], Any]
@@ -115,8 +115,12 @@ class Scenario:
         return dataclasses.replace(self, nodes={**self.nodes, **nodes})
 
     def judge(self, trace: Trace) -> list[Any]:
-        """Return the verdict of each of the scenario's checks on a trace."""
-        return [check(trace) for check in self.checks]
+        """Return the verdict of each of the scenario's checks on a trace.
+
+        If a handler raised an exception, each verdict's sentence ends with it.
+        """
+        note = _exception_note(trace)
+        return [_with_note(check(trace), note) for check in self.checks]
 
     def __repr__(self) -> str:
         return f"Scenario({self.name!r}, {len(self.nodes)} nodes, {self.duration:,g} ms)"

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from dsviz.errors import DsvizError, listed
 from dsviz.message import Message
+from dsviz.sim._mistakes import describe
 from dsviz.sim.disk import Disk
 from dsviz.sim.host import Host
 from dsviz.sim.latency import Latency
@@ -240,14 +241,7 @@ def explained(error: Exception) -> str:
 
 def in_words(error: BaseException) -> str:
     """Return the kind of an error and what it says; of a missing field, which fields there are."""
-    said = str(error)
-    if isinstance(error, AttributeError) and isinstance(error.obj, Message):
-        message = error.obj
-        said = (
-            f"message {message.kind!r} has no field {error.name!r}; its fields are "
-            f"{listed(message.fields)}"
-        )
-    return f"{type(error).__name__}: {said}"
+    return f"{type(error).__name__}: {describe(error)}"
 
 
 def _is_ours(filename: str) -> bool:

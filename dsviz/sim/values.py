@@ -6,7 +6,9 @@ immutable already passes as it is, and only lists, dictionaries and sets are reb
 
 from __future__ import annotations
 
+import copy
 import dataclasses
+from collections.abc import Callable
 from enum import Enum
 from typing import Any, NoReturn
 
@@ -36,6 +38,24 @@ class FrozenDict(dict):
         return (FrozenDict, (dict(self),))
 
 
+class _FrozenList(list):
+    """A list in a field of a frozen dataclass. It stays a list, as the field's type promises."""
+
+    __slots__ = ()
+
+    def _refuse(self, *args: Any, **kwargs: Any) -> NoReturn:
+        raise DsvizError("this list came in a message and is read-only; take list(...) of it")
+
+    __setitem__ = __delitem__ = __iadd__ = __imul__ = _refuse
+    append = clear = extend = insert = pop = remove = reverse = sort = _refuse
+
+    def __hash__(self) -> int:  # type: ignore[override]
+        return hash(tuple(self))
+
+    def __reduce__(self) -> tuple:
+        return (_FrozenList, (list(self),))
+
+
 def frozen(value: Any, where: str = "value") -> Any:
     """Return an immutable copy: lists become tuples, sets frozensets, dictionaries `FrozenDict`.
 
@@ -49,7 +69,7 @@ def frozen(value: Any, where: str = "value") -> Any:
         return value
     if kind is tuple or kind is list:
         return tuple([item if type(item) in ATOMS else frozen(item, where) for item in value])
-    if kind is FrozenDict or isinstance(value, Message):
+    if kind is FrozenDict or kind is _FrozenList or isinstance(value, Message):
         return value
     if isinstance(value, dict):
         return FrozenDict((frozen(k, where), frozen(v, where)) for k, v in value.items())
@@ -60,15 +80,42 @@ def frozen(value: Any, where: str = "value") -> Any:
     if isinstance(value, tuple):  # a NamedTuple keeps its type
         return kind(*[frozen(item, where) for item in value])
     if dataclasses.is_dataclass(value) and kind.__dataclass_params__.frozen:  # type: ignore[attr-defined]
-        for item in dataclasses.fields(value):
-            frozen(getattr(value, item.name), where)
-        return value
+        return _with_fields(value, lambda member: _frozen_member(member, where))
     if isinstance(value, (bytearray, memoryview)):
         return bytes(value)
     raise DsvizError(
         f"{where} is a {kind.__name__}; send and store plain data (numbers, text, lists, "
         "dictionaries, sets, frozen dataclasses)"
     )
+
+
+def _frozen_member(value: Any, where: str = "value") -> Any:
+    """Like `frozen`, for a field of a dataclass: its lists stay lists, but are read-only."""
+    if type(value) is list:
+        return _FrozenList(_frozen_member(item, where) for item in value)
+    if type(value) is dict:
+        return FrozenDict((frozen(k, where), _frozen_member(v, where)) for k, v in value.items())
+    return frozen(value, where)
+
+
+def _thawed_member(value: Any) -> Any:
+    """The inverse of `_frozen_member`. Tuples and frozensets stay, as they may be parts of keys."""
+    if type(value) is _FrozenList:
+        return [_thawed_member(item) for item in value]
+    if type(value) is FrozenDict:
+        return {k: _thawed_member(v) for k, v in value.items()}
+    return _with_fields(value, _thawed_member) if dataclasses.is_dataclass(value) else value
+
+
+def _with_fields(record: Any, convert: Callable[[Any], Any]) -> Any:
+    """Return a dataclass with each field converted. It is copied only if one of them changes."""
+    result = record
+    for field in dataclasses.fields(record):
+        old = getattr(record, field.name)
+        if type(old) not in ATOMS and (new := convert(old)) is not old:
+            result = copy.copy(record) if result is record else result
+            object.__setattr__(result, field.name, new)
+    return result
 
 
 def frozen_field(kind: str, name: str, value: Any) -> Any:
@@ -127,4 +174,4 @@ def thawed(value: Any) -> Any:
         return {k: thawed(v) for k, v in value.items()}
     if kind is frozenset:
         return set(value)
-    return value
+    return _thawed_member(value)

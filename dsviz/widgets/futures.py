@@ -14,7 +14,7 @@ from dsviz.draw.packing import packed
 from dsviz.sim.faults import Fault
 from dsviz.sim.garbage import garbage_later
 from dsviz.sim.scenario import Scenario
-from dsviz.trace import Trace
+from dsviz.trace import Trace, _exception_note
 
 Faults = tuple[Fault, ...]
 
@@ -43,6 +43,12 @@ class Future:
     def verdicts(self) -> list[Any]:
         """What the checks say. Raises what a check raises, and then has not been judged."""
         return [check(self.trace) for check in self._checks]
+
+    @cached_property
+    def _exception(self) -> str:
+        """A sentence about an exception in a handler, unless a check reports it already."""
+        reported = any(verdict.check == "no errors" for verdict in self.verdicts)
+        return "" if reported else _exception_note(self.trace)
 
     @property
     def judged(self) -> bool:

@@ -159,7 +159,7 @@ class Screen(anywidget.AnyWidget):
                 "scripts": scripts,
                 "pasted": {code: runnable(code, *called_here) for code in (self._line, *scripts)},
                 "problem": self._problem,
-                "notice": self._notice,
+                "notice": self._notice or (self._on_show[-1]._exception if judged else ""),
                 "tabs": tabs(branches.script, branches.now),
                 "names": names,
                 "lamps": lamps,
@@ -191,6 +191,8 @@ class Screen(anywidget.AnyWidget):
         faults = [repr(fault) for fault in self.faults]
         parts = [f"seed {self._branches.now.seed}", f"{len(self.trace):,} events", *said]
         parts.append("faults: " + ", ".join(faults) if faults else "no faults")
+        if exception := self._on_show[-1]._exception:
+            parts[-1] += f".\n  {exception}"
         # The first line alone stands for a folded output: it is short, and tells no outcome.
         return f"Player({self._settings['title']!r}:\n  {'; '.join(parts)})"
 

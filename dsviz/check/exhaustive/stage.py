@@ -13,6 +13,7 @@ from typing import Any, NamedTuple, Protocol
 
 from dsviz.check.exhaustive.freezing import freeze, thaw
 from dsviz.errors import DsvizError
+from dsviz.sim._mistakes import check_envelope
 from dsviz.sim.node import Client, Node
 from dsviz.sim.slot import Handlers
 from dsviz.sim.values import frozen, frozen_fields, thawed
@@ -144,6 +145,7 @@ class Stage:
         return self._random
 
     def post(self, dst: str, kind: str, body: dict[str, Any], re: int | None) -> int:
+        check_envelope(dst, kind)
         if dst not in self.roles:
             raise DsvizError(f"{self.name} sends to {dst!r}, which does not exist")
         values = frozen_fields(kind, body)

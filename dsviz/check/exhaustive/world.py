@@ -19,6 +19,8 @@ from dsviz.check.culprit import guess
 from dsviz.check.exhaustive.freezing import freeze, thaw
 from dsviz.check.exhaustive.stage import Crashed, Envelope, Local, Outcome, Stage
 from dsviz.errors import DsvizError
+from dsviz.sim._mistakes import check_result
+from dsviz.sim._watchdog import Watchdog
 from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.sim.slot import explained
@@ -151,7 +153,9 @@ class World:
 
     def _checked(self, node: int, local: Local, action: Action) -> Outcome:
         """Run a handler twice, under conditions that must not matter, and compare."""
-        first = self._run(node, local, action, Stage(self, node, local))
+        stage = Stage(self, node, local)
+        with Watchdog(__file__):
+            first = self._run(node, local, action, stage)
         again = Stage(self, node, local, again=True)
         second = self._run(node, local, action, again)
         if first != second and not _same(first, second):
@@ -186,10 +190,10 @@ class World:
         try:
             if action.verb == "restart":
                 stage.node = self.templates[node]._booted(stage, stage)  # type: ignore[arg-type]
-                stage.node.on_start()
+                check_result(stage.node.on_start())
             else:
                 stage.node = self._revived(node, local, stage)
-                self._handle(stage.node, local, action, stage)
+                check_result(self._handle(stage.node, local, action, stage))
         except Crashed:
             return stage.outcome(self._stopped(node, stage.local(()), action.power))
         except DsvizError as problem:
@@ -206,24 +210,22 @@ class World:
         where = f"an attribute of {self.names[node]}"
         return stage.outcome(self.local_id(node, stage.local(freeze(fields, where))))
 
-    def _handle(self, node: Node, local: Local, action: Action, stage: Stage) -> None:
+    def _handle(self, node: Node, local: Local, action: Action, stage: Stage) -> object:
         if action.verb == "flushed":
             then, covers = local.pending[0]
             stage.disk.settle(covers)
             stage.disk.pending.pop(0)
-            getattr(node, f"on_disk_{then}")(covers)
-            return
+            return getattr(node, f"on_disk_{then}")(covers)
         envelope = self.envelopes[action.envelope]
         if envelope.what == "message":
             handler = getattr(node, f"on_{envelope.kind}", None)
             if handler is None:
                 handler = stage.handlers(node)[envelope.kind]
-            handler(self.message(action.envelope))
-            return
+            return handler(self.message(action.envelope))
         if self.bound_of(action.node, envelope.kind) is not None:
             stage.fired[envelope.kind] = stage.fired.get(envelope.kind, 0) + 1
         data = dict(zip(envelope.names, envelope.values, strict=True))
-        getattr(node, f"on_timer_{envelope.kind}")(**data)
+        return getattr(node, f"on_timer_{envelope.kind}")(**data)
 
 
 def _same(first: Outcome, second: Outcome) -> bool:

@@ -18,6 +18,7 @@ from dsviz.check.random_search.reduce import smaller, with_effective_restarts
 from dsviz.check.random_search.workers import awaited, in_order, show_progress
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
+from dsviz.trace import _exception_note, _with_note
 
 __all__ = ["Found", "NotFound", "Sweep", "hunt", "sweep", "wilson"]
 
@@ -53,6 +54,8 @@ class Sweep:
     undecided: tuple[int, ...]
     example: Verdict | None  # the verdict of the first failing seed
     label: str = ""  # shown instead of `check`, as in a `Verdict`
+    raised: tuple[int, ...] = ()  # seeds at which a handler raised an exception
+    error: str | None = None  # a sentence about the first of those exceptions
 
     @property
     def rate(self) -> float:
@@ -73,7 +76,12 @@ class Sweep:
         )
         if self.undecided:
             text += f" It was undecided in {runs_of(len(self.undecided))}."
-        return text + (f" The first failing seed is {self.failing[0]}." if self.failing else "")
+        if self.failing:
+            text += f" The first failing seed is {self.failing[0]}."
+        if self.raised:
+            text += f" In {runs_of(len(self.raised))}, a node stopped because of its own code."
+            text += f" Seed {self.raised[0]}: {self.error}"
+        return text
 
 
 def sweep(scenario: Any, seeds: Iterable[int] = range(200), check: Any = None) -> Sweep:
@@ -84,15 +92,21 @@ def sweep(scenario: Any, seeds: Iterable[int] = range(200), check: Any = None) -
     """
     judge = scenario.checks[0] if check is None else check
     failing, undecided, example, name, label, runs = [], [], None, "check", "", 0
+    raised, error = [], None
     for seed in awaited(seeds):
-        verdict = judge(scenario.run(seed))
+        trace = scenario.run(seed)
+        note = _exception_note(trace)
+        if note:
+            raised.append(seed)
+            error = error or note
+        verdict = _with_note(judge(trace), note)
         name, label, runs = verdict.check, verdict.label, runs + 1
         if verdict.status == "violated":
             failing.append(seed)
             example = example or verdict
         elif verdict.status == "undecided":
             undecided.append(seed)
-    return Sweep(name, runs, tuple(failing), tuple(undecided), example, label)
+    return Sweep(name, runs, tuple(failing), tuple(undecided), example, label, tuple(raised), error)
 
 
 # Hunting --------------------------------------------------------------------------------------

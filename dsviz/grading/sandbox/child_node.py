@@ -18,6 +18,7 @@ from dsviz.grading.sandbox import wire
 from dsviz.grading.source import executed
 from dsviz.message import message_class
 from dsviz.sim import disk as disks
+from dsviz.sim._mistakes import check_envelope, check_result
 from dsviz.sim.node import Node
 from dsviz.sim.slot import Clock, in_words
 from dsviz.sim.values import ATOMS, frozen, frozen_fields
@@ -63,6 +64,8 @@ class Effects:
             sent = body
             if not wire.PLAIN.issuperset(map(type, body.values())):
                 sent = {name: wire.encode(one) for name, one in frozen_fields(kind, body).items()}
+            if type(kind) is not str or dst not in self.names:
+                check_envelope(dst, kind)
             if dst not in self.names:
                 raise DsvizError(
                     f"{slot.name} sends to {dst!r}, which does not exist; the nodes are "
@@ -201,26 +204,27 @@ class NodeProcess:
             disk._fail(*(unusual["failing"] if unusual else (0,)))
         self.kernel.begin(event)
         try:
-            self._call(what, details)
+            if (result := self._call(what, details)) is not None:
+                check_result(result)
             shown = self._changed()
         except Exception as raised:
             return {"effects": self.kernel.noted, "shown": {}, "error": explained(raised)}
         return {"effects": self.kernel.noted, "shown": shown}
 
-    def _call(self, what: str, details: Any) -> None:
+    def _call(self, what: str, details: Any) -> Any:
         node = self.node
         if what == "message":
             kind, fields, is_reply, head, values = details
             places = (0.0, *head, 0.0, -1, *wire.unpacked(values, self.find_type))
-            getattr(node, f"on_{kind}")(message_class(kind, fields, is_reply)(places))
-        elif what == "timer":
+            return getattr(node, f"on_{kind}")(message_class(kind, fields, is_reply)(places))
+        if what == "timer":
             handler, token = details
-            getattr(node, handler)(**({} if token is None else self.kernel.timer_data[token]))
-        elif what == "disk":
+            data = {} if token is None else self.kernel.timer_data[token]
+            return getattr(node, handler)(**data)
+        if what == "disk":
             handler, count = details
-            getattr(node, handler)(node.disk._error() if count is None else count)
-        else:
-            node.on_start()
+            return getattr(node, handler)(node.disk._error() if count is None else count)
+        return node.on_start()
 
     def _changed(self) -> dict[str, Any]:
         """Return the shown attributes that are not as they were told last."""

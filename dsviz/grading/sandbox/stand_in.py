@@ -106,6 +106,7 @@ class StandIn(Node):
 
     _OWN: ClassVar = frozenset({"name", "disk", "_kernel", "_slot", "_post", "_life", "_host"})
     _host: ClassVar[Host]
+    _remote = True
 
     def on_start(self) -> None:
         kernel, slot = self._kernel, self._slot

@@ -24,7 +24,7 @@ from functools import lru_cache
 from json.encoder import c_make_encoder, encode_basestring_ascii
 from typing import Any, BinaryIO
 
-from dsviz.sim.values import FrozenDict, frozen
+from dsviz.sim.values import FrozenDict, _FrozenList, frozen
 
 MAX_LINE = 1_000_000  # bytes
 #: A page of a database is mostly zeros, which are counted instead of written: a tenth of the time.
@@ -127,6 +127,8 @@ def encode(value: Any) -> Any:
         return {"t": value if plain else [encode(item) for item in value]}
     if kind is FrozenDict:
         return {"d": [[encode(k), encode(v)] for k, v in value.items()]}
+    if kind is _FrozenList:
+        return {"l": [encode(item) for item in value]}
     if kind is frozenset:
         return {"s": [encode(item) for item in sorted(value, key=repr)]}
     if kind is bytes:
@@ -182,6 +184,8 @@ def decode(data: Any, types: Types = lambda name: None, depth: int = 0) -> Any:
         if tag == "d":
             pairs = [(decode(k, types, deeper), decode(v, types, deeper)) for k, v in body]
             return FrozenDict(pairs)
+        if tag == "l":
+            return _FrozenList(decode(item, types, deeper) for item in _list(body))
         if tag == "s":
             return frozenset(decode(item, types, deeper) for item in _list(body))
         if tag == "b":

@@ -1,0 +1,105 @@
+"""Recognizes common mistakes in a node's code, and says how to fix them.
+
+Everything here runs only after something has gone wrong, so it costs a correct node nothing.
+"""
+
+from __future__ import annotations
+
+import inspect
+import linecache
+import re
+import traceback
+from typing import Any
+
+from dsviz.errors import DsvizError, listed
+from dsviz.message import Message
+
+_SUBSCRIPT = re.compile(r"(\w+)\[[\"'](\w+)[\"']\]")
+_CHANGES_A_LIST = re.compile(
+    r"'tuple' object (does not|doesn't) support item|can only concatenate (list|tuple) \(not "
+    r"\"(tuple|list)\"\)"
+)
+_POSITIONAL_FIELDS = re.compile(r"\b(send|reply|broadcast)\(\) takes \d+ positional arguments")
+_COPY_A_LIST = "a list that came in a message is a read-only tuple, so take list(...) of it"
+_COPY_A_SET = "a set that came in a message is a read-only frozenset, so take set(...) of it"
+_FIELDS = 'the fields are keyword arguments, as in self.send(dst, "put", value=1)'
+
+
+class NotRunningError(DsvizError, AttributeError):
+    """A node used something that it only has in a run. `hasattr` still answers False."""
+
+
+class WhileRunning:
+    """Stands for an attribute that a node gets when it starts, and explains why it is missing."""
+
+    def __get__(self, node: object, owner: type | None = None) -> Any:
+        if node is None:
+            return self
+        raise NotRunningError(
+            f"this {type(node).__name__} is not running yet, so it has no name, peers, clock, "
+            "random numbers, timers, disk or network; __init__ runs before the simulation, so "
+            "move this code to on_start"
+        )
+
+
+def check_result(result: object) -> None:
+    """Raise DsvizError if a handler returned a coroutine or a generator, whose body has not run."""
+    if inspect.iscoroutine(result):
+        result.close()  # otherwise Python warns that it was never awaited
+        problem = "is declared with async def"
+    elif inspect.isasyncgen(result):
+        problem = "is declared with async def"
+    elif inspect.isgenerator(result):
+        problem = "contains yield"
+    else:
+        return
+    raise DsvizError(
+        f"{result.__name__} {problem}, so its body never runs; a handler must be a plain method "
+        "that returns at once, and continues in the handler of a later message or timer"
+    )
+
+
+def check_envelope(dst: object, kind: object) -> None:
+    """Raise DsvizError if the destination or the kind of a message is not a string."""
+    if isinstance(dst, Message):
+        raise DsvizError("send takes the name of a node; to answer a message, use self.reply")
+    if isinstance(dst, list | tuple | set | frozenset | dict):
+        raise DsvizError("send takes the name of one node; for several, use self.broadcast")
+    if not isinstance(kind, str):
+        raise DsvizError(
+            f"the kind of a message is a string, not a {type(kind).__name__}, and {_FIELDS}"
+        )
+
+
+def describe(error: BaseException) -> str:
+    """Return an exception's text, with advice if it comes from a well-known mistake."""
+    text = str(error)
+    if isinstance(error, AttributeError) and error.name:
+        if isinstance(error.obj, Message):
+            text = (
+                f"message {error.obj.kind!r} has no field {error.name!r}; its fields are "
+                f"{listed(error.obj.fields)}"
+            )
+            if hasattr(dict, error.name):
+                text += "; a message is not a dictionary, but msg.body is one"
+        elif type(error.obj) is tuple and hasattr(list, error.name):
+            text += f"; {_COPY_A_LIST}"
+        elif type(error.obj) is frozenset and hasattr(set, error.name):
+            text += f"; {_COPY_A_SET}"
+    elif isinstance(error, TypeError):
+        if _CHANGES_A_LIST.search(text):
+            text += f"; {_COPY_A_LIST}"
+        elif _POSITIONAL_FIELDS.search(text):
+            text = f"too many positional arguments; {_FIELDS}"
+        elif text.startswith("tuple indices must be"):
+            text = _subscripted_message(error) or text
+    return text
+
+
+def _subscripted_message(error: BaseException) -> str | None:
+    """Return advice if the line that failed reads a field as ``msg["value"]``."""
+    for frame, number in list(traceback.walk_tb(error.__traceback__))[-1:]:
+        for name, field in _SUBSCRIPT.findall(linecache.getline(frame.f_code.co_filename, number)):
+            if isinstance(frame.f_locals.get(name), Message):
+                return f"a message is not a dictionary; write {name}.{field}"
+    return None
