@@ -38,3 +38,15 @@ def test_a_found_run_is_told(path, capsys):
 )
 def test_a_class_loses_nobody(name, size):
     assert list(taken(SHARED / name).values()) == ["04-quorum"] * size
+
+
+FAILING = SHARED.with_name("failing-4") / "notebooks"
+
+
+@pytest.mark.skipif(not FAILING.is_dir(), reason="no shared inputs here")
+@pytest.mark.parametrize(
+    "name",
+    ["name-reused", "constant-reused", "import-above-given", "future-import", "method-decorator"],
+)
+def test_a_notebook_that_passes_from_top_to_bottom_gets_every_point(name):
+    assert marked(FAILING / f"{name}.ipynb").points == 10

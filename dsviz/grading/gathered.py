@@ -10,9 +10,13 @@ from __future__ import annotations
 import ast
 import builtins
 import sys
+from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
+from itertools import islice
 
+from dsviz.grading._rebinding import Placed, superseded
+from dsviz.grading._side_effects import with_side_effects
 from dsviz.grading.lab import Lab
 from dsviz.grading.source import GIVEN
 from dsviz.grading.statements import Statement, needed, statements
@@ -46,26 +50,37 @@ class Gathered:
     cells: dict[str, str]
     absent: tuple[tuple[str, str], ...]  # a cell, and what it uses that no judge has
     undefined: frozenset[str]  # names that no cell defines
+    # Statements that mention the answers but are not run, each with the label of its cell.
+    _left_out: tuple[tuple[str, Statement], ...] = ()
 
 
 def gathered(lab: Lab, cells: list[Cell]) -> Gathered:
     """Return what the classes of a lab need of `cells`, which stand in the notebook's order."""
-    given = {ast.dump(one.node): one for one in statements(lab.given)}
-    parts = [one for cell in cells for one in cell.parts if ast.dump(one.node) not in given]
-    chosen, names = needed(lab.classes, parts)
-    undefined = names - _defined((*parts, *given.values()))
-    if undefined:  # one of these may define what is missing
-        chosen |= {one for one in parts if one.imports_everything}
-    chosen = {one for one in chosen if not _is_given(one, names)}
+    given = statements(lab.given)
+    given_names = {name for one in given for name in one.binds}
+    parts = iter(with_side_effects([one for cell in cells for one in cell.parts]))
+    for cell in cells:
+        cell.parts = list(islice(parts, len(cell.parts)))
+    given_cell, copies = _copies_of(given, cells)
     graded = [cell for cell in cells if cell.grade_id in lab.classes.values()]
-    outdated = _outdated(cells, graded)
-    answered = {name for cell in graded for one in cell.parts for name in one.binds}
+    placed = _placed(cells, graded, copies)
+    outdated = superseded(placed, lab.classes, given_names)
+    counting = [one.statement for one in placed if one.statement not in outdated]
+    chosen, names = needed(lab.classes, counting)
+    undefined = names - _defined((*counting, *given))
+    if undefined:  # one of these may define what is missing
+        chosen |= {one for one in counting if one.imports_everything}
+    chosen = {one for one in chosen if not _is_given(one, names)}
+    chosen |= {one for one in counting if getattr(one.node, "module", "") == "__future__"}
 
+    above: dict[str, str] = {}  # bind names that the given code then binds again
     helpers: dict[str, str] = {}  # need none of the answers, so they may stand behind them
     others: dict[str, str] = {}
     absent: list[tuple[str, str]] = []
-    for cell in cells:
-        kept = chosen.intersection(cell.parts) - outdated
+    answered = {name for cell in graded for one in cell.parts for name in one.binds}
+    answered |= set(lab.classes)
+    for place, cell in enumerate(cells):
+        kept = chosen.intersection(cell.parts)
         name = cell.grade_id if cell in graded else cell.label
         for one in cell.parts:
             absent += ((cell.label, what) for what in _absent(one, names) if one in kept)
@@ -73,32 +88,59 @@ def gathered(lab: Lab, cells: list[Cell]) -> Gathered:
             gone = outdated.intersection(cell.parts)
             others[name] = cell.without(gone) if gone else cell.source
         elif kept:
-            about = {name for one in kept for name in one.binds | one.uses | one.changes}
-            where = helpers if about.isdisjoint(answered | set(lab.classes)) else others
+            bound = {name for one in kept for name in one.binds | one.changes}
+            where = helpers
+            if not answered.isdisjoint(bound.union(*(one.uses for one in kept))):
+                where, answered = others, answered | bound
             where[name] = cell.without(set(cell.parts) - kept)
-    return Gathered(helpers | others, tuple(dict.fromkeys(absent)), frozenset(undefined))
+            collides = bound & given_names or any(one.imports_everything for one in kept)
+            if place < given_cell and collides and where is helpers:
+                above, helpers = above | helpers, {}
+    first = above | {"given": lab.given} if above else {}
+    left_out = [
+        (cell.label, one)
+        for cell in cells
+        for one in cell.parts
+        if cell not in graded and one not in chosen and one not in copies
+        if not (one.uses & names).isdisjoint(answered) and "check" not in one.uses
+    ]
+    return Gathered(
+        first | helpers | others,
+        tuple(dict.fromkeys(absent)),
+        frozenset(undefined),
+        tuple(left_out),
+    )
 
 
-def _outdated(cells: list[Cell], graded: list[Cell]) -> set[Statement]:
-    """Return the definitions that did not count when the notebook was checked last.
+def _copies_of(given: list[Statement], cells: list[Cell]) -> tuple[int, set[Statement]]:
+    """Return the position of the cell with the given code, and the statements that repeat it.
 
-    Of several in different cells one counts: it is finished, and the last that was run before that
-    check. Where no execution counts tell, it is the one in the graded cell, or the last one.
+    A repetition elsewhere is the student's own if it undoes an earlier change, as in restoring a
+    constant after an experiment.
     """
-    checked = max((c.ran for c in cells if any("check" in one.uses for one in c.parts)), default=0)
-    rivals: dict[str, list[tuple[tuple[bool, int, bool, int], Statement]]] = {}
+    texts = {ast.dump(one.node) for one in given}
+    same = [[one for one in cell.parts if ast.dump(one.node) in texts] for cell in cells]
+    home = max(range(len(cells)), key=lambda place: len(same[place]), default=0)
+    copies, changed = set[Statement](), set[str]()
     for place, cell in enumerate(cells):
-        ran = cell.ran if cell.ran <= checked else 0
         for one in cell.parts:
-            rank = (not one.unfinished, ran, cell in graded, place)
-            if one.defines:
-                rivals.setdefault(one.defines, []).append((rank, one))
-    outdated = set[Statement]()
-    for found in rivals.values():
-        best = max(rank for rank, _ in found)
-        if not any(one.extends_itself for _, one in found):
-            outdated |= {one for rank, one in found if rank != best}
-    return outdated
+            if one in same[place] and changed.isdisjoint(one.binds):
+                copies.add(one)
+            elif place > home:
+                changed |= one.binds
+    return home, copies
+
+
+def _placed(cells: list[Cell], graded: list[Cell], copies: set[Statement]) -> list[Placed]:
+    """Return the student's own statements. A count that two cells have is from two sessions."""
+    counts = Counter(cell.ran for cell in cells)
+    placed: list[Placed] = []
+    for number, cell in enumerate(cells):
+        ran = cell.ran if counts[cell.ran] == 1 else 0
+        for one in cell.parts:
+            if one not in copies:
+                placed.append(Placed(one, len(placed), number, ran, cell in graded))
+    return placed
 
 
 def _defined(parts: Iterable[Statement]) -> set[str]:

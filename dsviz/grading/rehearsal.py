@@ -7,6 +7,8 @@ as the judge will have it: from the text of the cells, in processes of its own.
 
 from __future__ import annotations
 
+import ast
+import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -17,9 +19,11 @@ from dsviz.errors import DsvizError, listed
 from dsviz.grading.grade import Bench
 from dsviz.grading.lab import Case, Check, Classes, Lab
 from dsviz.grading.sandbox.nursery import InfrastructureError
+from dsviz.grading.statements import Statement, statements
 from dsviz.grading.submission import Submission, answers, submitted
 
 RUNS = 2  # of each check: what it is for was found out already
+_SUSPECTS = 3  # statements that are named
 LIBRARY = (
     "cell {cell} uses {what}, which is not available to the grader: rewrite that part in this "
     "notebook, using only Python's standard library"
@@ -60,7 +64,10 @@ def objection(
 def _read(submission: Submission, classes: Mapping[str, type]) -> str | None:
     """Return what the text of the answers alone gives away."""
     for cell, what in submission.absent:
-        return LIBRARY.format(cell=cell, what=what)
+        library = what.split(".")[0]
+        imports = (text for _, one, text in _statements(submission) if _imports(one, library))
+        where = next((f". The statement is `{text}`" for text in imports), "")
+        return LIBRARY.format(cell=cell, what=what) + where
     here = {name for one in classes.values() for name in _namespace(one)}
     gone = (
         submission.undefined & here
@@ -94,8 +101,36 @@ def _tried(submission: Submission, checks: Iterable[Check]) -> str | None:
             except InfrastructureError:
                 return None  # no marks are made on this machine
             if mark.points < mark.max:
-                return ALONE.format(sentence=mark.sentence.rstrip("."))
+                sentence = mark.sentence.removeprefix("not yet: ").rstrip(".")
+                return ALONE.format(sentence=sentence) + _suspects(submission, sentence)
     return None
+
+
+def _suspects(submission: Submission, sentence: str) -> str:
+    """Name the statements that may explain why the grader failed with this sentence."""
+    if missing := re.search(r"name '(\w+)' is not defined", sentence):
+        for cell, one, text in _statements(submission):
+            if missing[1] in one.binds:
+                return f". The statement `{text}` in cell {cell} fails in the grader"
+    skipped = [f"`{_first_line(one)}` in cell {cell}" for cell, one in submission._left_out]
+    if skipped:
+        return f". The grader does not run {' or '.join(skipped[-_SUSPECTS:])}"
+    return ""
+
+
+def _statements(submission: Submission) -> Iterator[tuple[str, Statement, str]]:
+    """Yield the student's statements that the grader runs, each with its cell and first line."""
+    for cell, source in submission.cells.items():
+        yield from ((cell, one, _first_line(one)) for one in statements(source))
+
+
+def _first_line(one: Statement) -> str:
+    return ast.unparse(one.node).splitlines()[0]
+
+
+def _imports(one: Statement, library: str) -> bool:
+    plain = isinstance(one.node, ast.Import | ast.ImportFrom)
+    return plain and library in re.split(r"[ ,.]", _first_line(one))
 
 
 def _beginning(check: Check) -> Check:

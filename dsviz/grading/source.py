@@ -32,11 +32,11 @@ def compiled(cells: Mapping[str, str]) -> list[CodeType]:
     Raises SyntaxError and ValueError for text that is not Python.
     """
     codes = []
+    flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT  # as in a notebook, where __future__ imports last too
     for name, source in cells.items():
         file = f"<cell {name}>"
         lines = source.splitlines(keepends=True)
         linecache.cache[file] = (len(source), None, lines, file)  # so that errors quote the line
-        flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT  # as in a notebook
         for node in ast.parse(source, file).body:
             one = ast.Module([node], [])
             code = compile(one, file, "exec", flags=flags, dont_inherit=True)

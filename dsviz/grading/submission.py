@@ -21,6 +21,7 @@ from dsviz.grading.gathered import Cell, gathered
 from dsviz.grading.lab import Lab, Questions, all_labs, lab_named
 from dsviz.grading.magics import python_of
 from dsviz.grading.not_json import cause
+from dsviz.grading.statements import Statement
 from dsviz.grading.syntax import NOT_PYTHON, tree
 from dsviz.grading.versions import Written, version_of
 
@@ -43,6 +44,7 @@ class Submission:
     absent: tuple[tuple[str, str], ...] = ()
     undefined: frozenset[str] = frozenset()
     written: Written = field(default_factory=Written)
+    _left_out: tuple[tuple[str, Statement], ...] = field(default=(), compare=False, repr=False)
 
     def missing(self, classes: Iterable[str]) -> str | None:
         """Say which cell is missing that should define one of `classes`, or None."""
@@ -61,7 +63,8 @@ def code_of(lab: Lab, cells: Mapping[str, str]) -> dict[str, str]:
     """Return what runs in a node's process: what the lab gives, then the cells with code."""
     asked = {questions.cell for questions in lab.questions} - set(lab.classes.values())
     given = {"given": lab.given} if lab.given else {}
-    return given | {name: source for name, source in cells.items() if name not in asked}
+    own = {name: source for name, source in cells.items() if name not in asked}
+    return own if "given" in own else given | own  # it has its place among them already
 
 
 def read_submission(path: Path) -> Submission:
@@ -101,7 +104,9 @@ def submitted(notebook: dict[str, Any], lab: Lab) -> Submission:
     suspects = [cell for cell in cells if cell.grade_id or found.undefined]
     unparsed = any(not cell.parts and _body(cell.source) is None for cell in suspects)
     written = Written(version_of(notebook), unparsed)
-    return Submission(lab, answers, tuple(notes), found.absent, found.undefined, written)
+    return Submission(
+        lab, answers, tuple(notes), found.absent, found.undefined, written, found._left_out
+    )
 
 
 def _code_cells(notebook: dict[str, Any], lab: Lab) -> tuple[list[Cell], list[str]]:
@@ -113,10 +118,12 @@ def _code_cells(notebook: dict[str, Any], lab: Lab) -> tuple[list[Cell], list[st
         copies.setdefault(grade_id(cell, wanted), []).append(source_of(cell))
     seen: Counter[str] = Counter()
     cells, notes = [], _foreign_kernel(notebook)
+    labels: set[str] = set()
     for place, cell in enumerate(code, 1):
         name, count = grade_id(cell, wanted), cell.get("execution_count")
         ran = count if type(count) is int else 0
-        label = f"[{ran}]" if ran else f"no. {place}"
+        label = f"[{ran}]" if ran and f"[{ran}]" not in labels else f"no. {place}"
+        labels.add(label)
         if name is None:
             cells.append(Cell(label, python_of(source_of(cell)), ran=ran))
             continue

@@ -180,14 +180,135 @@ def a_newer_attempt_stands_above(lab):
 
 
 def method_is_added_by_another_cell(lab):
+    lab.put(f"{without_on_store(lab)}\n\nReplica.on_store = on_store", "check-replica")
+
+
+def with_half(lab, half=HALF):
+    lab.write("coordinator", SOLVED["coordinator"].replace("len(self.replicas) // 2", half))
+
+
+def run_from_top_to_bottom(lab):
+    code = (one for one in lab.made["cells"] if one["cell_type"] == "code")
+    for count, one in enumerate(code, 1):
+        one["execution_count"] = count
+
+
+def helper_name_is_reused_after_the_checks(lab):
+    helper_in_its_own_cell(lab)
+    lab.put("half = 0.5\nhalf * 3", "choices")
+
+
+def constant_is_reused_after_the_checks(lab):
+    lab.put("TWO = 2", "replica")
+    with_half(lab, "len(self.replicas) // TWO")
+    lab.put("for TWO in range(100):\n    pass", "choices")
+    run_from_top_to_bottom(lab)
+
+
+def builtin_is_reused_after_the_checks(lab):
+    lab.put("len = 5\nmax = 3", "choices")
+    run_from_top_to_bottom(lab)
+
+
+def class_is_broken_on_purpose_after_the_checks(lab):
+    lab.put("Replica.on_store = lambda self, msg: None", "choices")
+
+
+def name_is_reused_and_an_earlier_step_is_checked_again(lab):
+    helper_name_is_reused_after_the_checks(lab)
+    run_from_top_to_bottom(lab)
+    lab.made["cells"][lab.at("check-replica")]["execution_count"] = 99
+
+
+def name_was_reused_and_then_defined_again(lab):
+    helper_name_is_reused_after_the_checks(lab)
+    own = [one for one in lab.made["cells"] if one["id"].startswith("own")]
+    own[0]["execution_count"], own[1]["execution_count"] = 11, 10
+    lab.made["cells"][lab.at("check-all")]["execution_count"] = 12
+
+
+def fix_at_the_bottom_was_checked(lab):
+    lab.put("TWO = 100", "replica", ran=2)
+    with_half(lab, "len(self.replicas) // TWO")
+    lab.put("TWO = 2", "choices", ran=10)
+    lab.made["cells"][lab.at("check-all")]["execution_count"] = 11
+
+
+def name_was_used_for_a_library_before(lab):
+    lab.put("import numpy as np\nhalf = np.float64(0.5)", "replica")
+    helper_in_its_own_cell(lab)
+
+
+def outputs_were_cleared_and_a_copy_has_the_fix(lab):
+    lab.write("replica", "class Replica(Node):\n    pass")
+    lab.put(SOLVED["replica"], "check-replica")
+
+
+def two_cells_have_the_same_count(lab):
+    lab.put("TWO = 2", "replica", ran=3)
+    lab.put("def half(names):\n    return len(names) // TWO", "replica", ran=3)
+    with_half(lab)
+
+
+def helper_depends_on_a_helper_that_depends_on_an_answer(lab):
+    lab.write("replica", "ONE = 1\n" + SOLVED["replica"])
+    lab.put("TWO = ONE + 1", "coordinator")
+    lab.put("DIVISOR = TWO", "coordinator")
+    with_half(lab, "len(self.replicas) // DIVISOR")
+
+
+def annotations_are_postponed(lab):
+    lab.put("from __future__ import annotations", "replica")
+    lab.write("replica", SOLVED["replica"].replace("def on_store(self,", ANNOTATED))
+
+
+ANNOTATED = "def on_store(self: Replica,"
+
+
+def without_on_store(lab):
+    """Take a method out of its class, and return it as a function."""
     whole = SOLVED["replica"]
     at = whole.index("    def on_store")
     lab.write("replica", whole[:at])
-    rest = whole[at:].replace("\n    ", "\n").strip()
-    lab.put(f"{rest}\n\nReplica.on_store = on_store", "check-replica")
+    return whole[at:].replace("\n    ", "\n").strip()
+
+
+def method_is_added_by_a_decorator(lab):
+    decorator = "def add_to(cls):\n    return lambda f: setattr(cls, f.__name__, f)"
+    lab.put(f"{decorator}\n\n@add_to(Replica)\n{without_on_store(lab)}", "check-replica")
+
+
+def method_is_added_by_setattr(lab):
+    lab.put(f"{without_on_store(lab)}\n\nsetattr(Replica, 'on_store', on_store)", "check-replica")
+
+
+def method_is_added_in_a_loop(lab):
+    loop = "for cls in [Replica]:\n    cls.on_store = on_store"
+    lab.put(f"{without_on_store(lab)}\n\n{loop}", "check-replica")
+
+
+def global_is_set_by_a_function(lab):
+    lab.put("TWO = 100\n\ndef configure():\n    global TWO\n    TWO = 2\n\nconfigure()", "replica")
+    with_half(lab, "len(self.replicas) // TWO")
 
 
 DONE = [
+    helper_name_is_reused_after_the_checks,
+    constant_is_reused_after_the_checks,
+    builtin_is_reused_after_the_checks,
+    class_is_broken_on_purpose_after_the_checks,
+    name_is_reused_and_an_earlier_step_is_checked_again,
+    name_was_reused_and_then_defined_again,
+    fix_at_the_bottom_was_checked,
+    name_was_used_for_a_library_before,
+    outputs_were_cleared_and_a_copy_has_the_fix,
+    two_cells_have_the_same_count,
+    helper_depends_on_a_helper_that_depends_on_an_answer,
+    annotations_are_postponed,
+    method_is_added_by_a_decorator,
+    method_is_added_by_setattr,
+    method_is_added_in_a_loop,
+    global_is_set_by_a_function,
     helper_in_its_own_cell,
     helper_in_a_cell_further_down,
     base_class_in_a_cell_further_down,
@@ -221,6 +342,27 @@ def test_it_gets_every_point(change, tmp_path):
     change(lab)
     result = marked(written(tmp_path, lab.made))
     assert result.points == 10, [one.sentence for one in result.marks if not one.ok]
+    assert not any("numpy" in note for note in result.notes)
+
+
+@pytest.mark.parametrize(
+    ("above", "below"),
+    [
+        ("from collections import Counter, defaultdict", "pass"),
+        ("STOCK = 100", "pass"),
+        ("from collections import *", "pass"),
+        ("pass", "STOCK = 100\nSTOCK = 4"),
+    ],
+)
+def test_the_given_code_runs_where_it_stands(above, below, tmp_path):
+    slug = "10-cqrs"
+    solved = read_submission(ROOT / "solutions" / slug / f"{slug}.ipynb").cells
+    uses = "\n    unused = defaultdict" if "import" in above else ""
+    lab = Changed()
+    lab.made = notebook(slug, solved | {"view": solved["view"] + uses})
+    lab.put(above, "given")
+    lab.put(below, "shop")
+    assert marked(written(tmp_path, lab.made)).points == 10
 
 
 def test_a_notebook_of_format_3_gets_every_point(tmp_path):
@@ -257,6 +399,7 @@ def test_a_library_that_is_not_there_is_named(capsys):
     lab.write("coordinator", SOLVED["coordinator"].replace("len(self.replicas) // 2", half))
     said = said_in_the_notebook(lab, capsys)
     assert said.startswith("not yet: cell [2] uses numpy, which is not available to the grader")
+    assert "The statement is `import numpy as np`" in said
     assert "points from the visible checks" not in said
 
 
@@ -278,6 +421,41 @@ def test_a_file_beside_the_notebook_is_missed(capsys, tmp_path):
         "works in this notebook but fails when the grader runs it separately"
         in said_in_the_notebook(lab, capsys)
     )
+
+
+def test_a_statement_that_fails_in_the_grader_is_named(capsys, tmp_path):
+    (tmp_path / "two.txt").write_text("2")
+    lab = Changed()
+    lab.put(f"TWO = int(open({str(tmp_path / 'two.txt')!r}).read())", "replica", ran=2)
+    with_half(lab, "len(self.replicas) // TWO")
+    said = said_in_the_notebook(lab, capsys)
+    assert "The statement `TWO = int(open(" in said
+    assert "in cell [2] fails in the grader" in said
+
+
+def test_a_statement_that_the_grader_leaves_out_is_named(capsys):
+    lab = Changed()
+    hidden = "(lambda cls: setattr(cls, 'on_store', on_store))(Replica)"
+    lab.put(f"{without_on_store(lab)}\n\n{hidden}", "check-replica", ran=4)
+    said = said_in_the_notebook(lab, capsys)
+    assert f"The grader does not run `{hidden}` in cell [4]" in said
+    assert said.count("not yet") == 1
+
+
+def test_an_async_handler_is_named_by_the_grader(tmp_path):
+    lab = Changed()
+    lab.write("replica", SOLVED["replica"].replace("def on_store", "async def on_store"))
+    first = marked(written(tmp_path, lab.made)).marks[0]
+    assert "on_store is declared with async def" in first.sentence
+
+
+def test_a_busy_wait_ends_the_check_and_is_reported_once(capsys, monkeypatch):
+    monkeypatch.setenv("DSVIZ_HANDLER_SECONDS", "0.5")
+    lab = Changed()
+    without_on_store(lab)
+    waits = "    def on_store(self, msg):\n        for _ in range(10**9):\n            pass"
+    lab.write("replica", lab.source("replica") + waits)
+    assert said_in_the_notebook(lab, capsys).count("Replica.on_store has not returned") == 1
 
 
 def test_computed_answers_are_asked_for_as_plain_ones(capsys):
