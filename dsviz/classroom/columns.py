@@ -3,23 +3,21 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Sequence
 
-from dsviz.classroom.platforms import BLACKBOARD, BRIGHTSPACE, CANVAS
-from dsviz.classroom.roster import WORKSHEET, Roster, is_points_possible, squashed
+from dsviz.classroom._points import NO_GRADE, as_number, stated_maximum, title_of, why_no_points
+from dsviz.classroom.platforms import BRIGHTSPACE
+from dsviz.classroom.roster import Roster, is_points_possible, squashed
 from dsviz.errors import DsvizError, listed
 from dsviz.grading.lab import all_labs
 
-# Totals, and the other ways in which Moodle shows a grade.
+# Totals and comments.
 _DERIVED = re.compile(
-    r"(current|final|override) (score|points|grade)|\((percentage|letter|feedback)\)|^feedback",
-    re.IGNORECASE,
+    r"(current|final|override) (score|points|grade)|\(feedback\)|^feedback", re.IGNORECASE
 )
-# What platforms add to an assignment's title.
-_DECORATION = re.compile(
-    r"^Assignment: | ?\((\d+|Real)\)$| ?\[Total Pts.*| Points Grade.*", re.IGNORECASE
-)
-_MAXIMUM = re.compile(r"(?:Total Pts:(?: up to)?|MaxPoints:) *(\d[\d.,]*)", re.IGNORECASE)
+# How well a title fits a lab: "Quiz on 03-failover", "Lab 3", and "Lab 3: Failover".
+_MENTIONS, _LIKELY, _EXACT = 1, 2, 3
 
 
 def chosen_columns(options: Sequence[str], labs: Sequence[str]) -> dict[str, str]:
@@ -36,46 +34,98 @@ def chosen_columns(options: Sequence[str], labs: Sequence[str]) -> dict[str, str
 
 
 def column_of(roster: Roster, lab: str, heading: str | None) -> int | None:
-    """Return the lab's column, or None if there is none. Raises DsvizError instead of guessing."""
-    open_ = [i for i, one in enumerate(roster.head) if one and not _DERIVED.search(one)]
-    titles = {i: _DECORATION.sub("", roster.head[i]) for i in open_}
+    """Return the lab's column, or None if it needs a new one.
+
+    `heading` is the instructor's choice. Raises DsvizError instead of guessing.
+    """
+    titles = {
+        i: title_of(one)
+        for i, one in enumerate(roster.head)
+        if one and not _DERIVED.search(one) and not any(roster.roles[i : i + 1])
+    }
     if heading is not None:
-        found = [
-            i for i in open_ if squashed(heading) in map(squashed, (titles[i], roster.head[i]))
-        ]
-        if not found:
-            names = listed([titles[i] for i in open_])
-            raise DsvizError(f"{roster.path} has no column {heading!r}; its columns are {names}")
-        return _only(roster, lab, found)
-    if roster.platform == WORKSHEET:
-        return roster.column("Grade")
-    known = (squashed(lab), squashed(all_labs()[lab].title))
-    if found := [i for i in open_ if any(name in squashed(titles[i]) for name in known)]:
-        return _only(roster, lab, found)
-    number, _, topic = lab.partition("-")
-    numbered = re.compile(rf"\b(lab|capstone)[ _#-]*0?{number.lstrip('0')}\b", re.IGNORECASE)
-    likely = [
-        i for i in open_ if numbered.search(titles[i]) or squashed(titles[i]) == squashed(topic)
-    ]
-    if not likely:
-        return None
-    column = _only(roster, lab, likely)
-    # "Lab 3" may be the third lab of the term instead of lab 03, so its grades are not overwritten.
-    if any(re.search(r"\d", roster.rows[place][column]) for place in roster.students):
-        raise DsvizError(
-            f"the column {titles[column]!r} already has grades. To overwrite them, add --column "
-            f"'{lab}={titles[column]}'; to keep them, name another column in the same way"
-        )
+        return _named(roster, lab, heading, titles)
+    if roster._worksheet:
+        column, fit = _only(roster, lab, [roster._worksheet.grade]), _EXACT
+    else:
+        fits = {i: fit for i, title in titles.items() if (fit := _fit(title, lab))}
+        if not fits:
+            return None
+        column = _only(roster, lab, [i for i in fits if fits[i] == _EXACT] or list(fits))
+        fit = fits[column]
+    _refuse_doubtful(roster, lab, column, fit)
     return column
 
 
+def _named(roster: Roster, lab: str, heading: str, titles: dict[int, str]) -> int | None:
+    found = [i for i in titles if heading.strip() == roster.head[i]] or [
+        i for i in titles if squashed(heading) in map(squashed, (titles[i], roster.head[i]))
+    ]
+    if found:
+        return _only(roster, lab, found)
+    if heading == lab and not roster._worksheet:
+        return None
+    names = listed(set(titles.values()))
+    raise DsvizError(f"{roster.path} has no column {heading!r} for grades; its columns are {names}")
+
+
+def _fit(title: str, lab: str) -> int:
+    number, _, topic = lab.partition("-")
+    number, topic, name = number.lstrip("0").lower(), squashed(topic), all_labs()[lab].title
+    plain, kind, name = squashed(title), "(?:lab|capstone)", squashed(name)
+    if re.fullmatch(f"{kind}?(0?{number}{topic}|(0?{number})?({topic})?{name}){kind}?", plain):
+        return _EXACT
+    if re.fullmatch(f"{kind}0?{number}|{kind}?{topic}{kind}?", plain):
+        return _LIKELY
+    numbered = re.search(rf"\b{kind}[ _#-]*0?{number}\b", title, re.IGNORECASE)
+    return _MENTIONS if numbered or number + topic in plain or name in plain else 0
+
+
 def _only(roster: Roster, lab: str, columns: list[int]) -> int:
+    """Return the one column that takes points, among the ways in which one item is shown."""
+    if len({title_of(roster.head[i]) for i in columns}) == 1:
+        columns = [i for i in columns if not why_no_points(roster, i)] or columns[:1]
     if len(columns) > 1:
         names = listed([repr(roster.head[i]) for i in columns])
         raise DsvizError(
             f"{lab} fits the columns {names}; choose one with --column '{lab}=HEADING'"
         )
+    if problem := why_no_points(roster, columns[0]):
+        raise DsvizError(f"the column {roster.head[columns[0]]!r} {problem}")
     return columns[0]
+
+
+def _refuse_doubtful(roster: Roster, lab: str, column: int, fit: int) -> None:
+    grades, first = _grades_in(roster, column), roster.students[0]
+    if fit == _MENTIONS:
+        raise _unconfirmed(roster, lab, column, f"mentions {lab}, but may be something else")
+    # "Lab 3" may be the third lab of the term instead of lab 03.
+    if grades and fit == _LIKELY:
+        raise _unconfirmed(roster, lab, column, "already has grades")
+    if words := [grade for grade in grades if not re.search(r"\d", grade) or "%" in grade]:
+        raise _unconfirmed(roster, lab, column, f"has grades that are not points ({words[0]})")
+    if stated_maximum(roster, column, first) is not None and not maximum_of(roster, column, first):
+        raise _unconfirmed(roster, lab, column, "is not worth any points")
+
+
+def _grades_in(roster: Roster, column: int) -> list[str]:
+    cells = (roster.rows[place][column].strip() for place in roster.students)
+    return [cell for cell in cells if cell.lower() not in NO_GRADE]
+
+
+def _unconfirmed(roster: Roster, lab: str, column: int, doubt: str) -> DsvizError:
+    """Return an error that states a doubt about a column, and the options that settle it."""
+    title = title_of(roster.head[column])
+    verb = "overwrite its grades" if _grades_in(roster, column) else "use it"
+    other = "name another column in the same way"
+    if roster._worksheet:
+        other = "pass the worksheet of the right assignment"
+    elif squashed(title) != squashed(lab):
+        other += f", or add a new one with --column {lab}={lab}"
+    option = shlex.quote(f"{lab}={title}")
+    return DsvizError(
+        f"the column {title!r} {doubt}. To {verb}, add --column {option}. Otherwise, {other}"
+    )
 
 
 def add_column(roster: Roster, lab: str) -> int:
@@ -90,15 +140,6 @@ def add_column(roster: Roster, lab: str) -> int:
 
 def maximum_of(roster: Roster, column: int, place: int) -> float | None:
     """Return how many points a cell is out of, if the roster says."""
-    text = ""
-    if roster.platform == CANVAS:
-        text = next((row[column] for row in roster.rows if is_points_possible(row)), "")
-    elif roster.platform == WORKSHEET and (maximum := roster.column("Maximum grade")) is not None:
-        text = roster.rows[place][maximum]
-    elif roster.platform in (BLACKBOARD, BRIGHTSPACE):
-        text = match[1] if (match := _MAXIMUM.search(roster.head[column])) else ""
-    # A separator before exactly three digits groups thousands. No platform shows three decimals.
-    number = re.fullmatch(r"(\d+(?:[.,]\d{3})*)(?:[.,](\d+))?", text.strip())
-    return (
-        float(re.sub(r"\D", "", number[1]) + "." + (number[2] or "0")) or None if number else None
-    )
+    text = stated_maximum(roster, column, place) or ""
+    # Moodle can show three decimals, and never groups thousands.
+    return as_number(text, thousands=not roster._worksheet) or None

@@ -2,21 +2,27 @@
 
 from __future__ import annotations
 
+import copy
+import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from dsviz.classroom.columns import add_column, chosen_columns, column_of, maximum_of
-from dsviz.classroom.platforms import BLACKBOARD, CANVAS, Submitter
-from dsviz.classroom.roster import WORKSHEET, NoMatchError, Roster
+from dsviz.classroom._changes import describe_changes
+from dsviz.classroom._matching import group_advice, match
+from dsviz.classroom._targets import owners_of, target_columns
+from dsviz.classroom.columns import (
+    maximum_of,
+)
+from dsviz.classroom.platforms import BLACKBOARD, BRIGHTSPACE, CANVAS, Submitter
+from dsviz.classroom.roster import Roster
 from dsviz.classroom.spreadsheet import write_sheet
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
 
 #: Each submitter's best points in each lab, or None without a grade. An unknown lab is "".
 Grades = Mapping[Submitter, Mapping[str, int | None]]
-_Matches = dict[tuple[int, str], list[Submitter]]  # by row and lab
 
 
 class Filled(NamedTuple):
@@ -26,86 +32,117 @@ class Filled(NamedTuple):
     complete: bool
 
 
-def fill(roster: Roster, grades: Grades, path: Path, columns: Sequence[str] = ()) -> Filled:
+def fill(
+    roster: Roster,
+    grades: Grades,
+    path: Path,
+    columns: Sequence[str] = (),
+    groups: Roster | None = None,
+) -> Filled:
     """Write the roster to `path` with the grades filled in. Other cells keep their values.
 
-    Raises DsvizError when it is unclear which column a lab belongs in.
+    `groups` lists the members of each group. Raises DsvizError when it is unclear which column a
+    lab belongs in.
     """
-    matches, unmatched = _matched(roster, grades)
-    labs = sorted({lab for _, lab in matches} - {""})
-    if roster.platform == WORKSHEET and len(labs) > 1:
-        raise DsvizError(f"{roster.path} has room for one lab; add --lab {labs[0]}")
-    chosen = chosen_columns(columns, labs) if labs else {}
-    lines = [roster.note] if roster.note else []
-    used: dict[int, str] = {}
-    for lab in labs:
-        column = column_of(roster, lab, chosen.get(lab))
-        new = column is None
-        column = add_column(roster, lab) if column is None else column
-        if used.setdefault(column, lab) != lab:
-            raise DsvizError(f"{used[column]} and {lab} need different columns; use --column")
-        owners = {place: found[0] for (place, of), found in matches.items() if of == lab}
-        clashes = {place for place in owners if len(matches[place, lab]) > 1}
-        points = {place: grades[one][lab] for place, one in owners.items() if place not in clashes}
-        lines += _fill_column(roster, column, lab, points, new)
-        absent = [p for p in roster.students if p not in owners and (p, "") not in matches]
-        if absent:
+    matches = match(roster, list(grades), groups)
+    owners = owners_of(matches, grades)
+    first_new = len(roster.head) - (roster.platform == BRIGHTSPACE)
+    targets = target_columns(roster, matches, owners, columns)
+    lines, unmatched = [roster.note] if roster.note else [], list(matches.unmatched)
+    for lab, column in targets.items():
+        points: dict[int, int | None] = {}
+        for place, found in owners[lab].items():
+            labels = " and ".join(submitter.label for submitter in found)
+            if len(found) > 1:
+                unmatched.append(f"{labels}: each matches {roster.name(place)} for {lab}")
+            elif reason := _why_locked(roster, column, place):
+                unmatched.append(f"{labels}: {reason}")
+            else:
+                points[place] = grades[found[0]][lab]
+        lines += _fill_column(roster, column, lab, points, new=column >= first_new)
+        present = {*owners[lab], *owners.get("", ())}
+        if absent := [place for place in roster.students if place not in present]:
             lines.append(f"  No matching submission: {'; '.join(map(roster.name, absent))}.")
-    _write(roster, path)
+    _write(roster, path, list(targets.values()))
     if unmatched:
         lines += ["These submissions are not in the gradebook:", *(f"  {u}" for u in unmatched)]
+    if matches.other_names and groups is None:
+        lines.append(group_advice(list(grades)))
     return Filled([f"Gradebook to import: {path}", *lines], not unmatched)
 
 
-def _matched(roster: Roster, grades: Grades) -> tuple[_Matches, list[str]]:
-    matches: _Matches = defaultdict(list)
-    unmatched = []
-    for submitter, labs in grades.items():
-        for person in submitter.people:
-            try:
-                place = roster.find(submitter, person)
-            except NoMatchError as error:
-                who = str(person) if len(submitter.people) > 1 else submitter.label
-                unmatched.append(f"{who}: {error}")
-                continue
-            for lab in labs:
-                matches[place, lab].append(submitter)
-    for (place, lab), found in matches.items():
-        if lab and len(found) > 1:
-            labels = " and ".join(submitter.label for submitter in found)
-            unmatched.append(f"{labels}: each matches {roster.name(place)} for {lab}")
-    return dict(matches), unmatched
+def _check(roster: Roster, grades: Grades, columns: Sequence[str], groups: Roster | None) -> None:
+    """Raise what `fill` would raise, or an error if the roster is not for these submissions."""
+    matches = match(roster, list(grades), groups)
+    if len(matches.rows) <= matches.other_names:
+        advice = group_advice(list(grades)) if groups is None else ""
+        raise DsvizError(
+            f"{roster.path} does not fit these submissions ({matches.unmatched[0]}). "
+            f"{advice}{' ' * bool(advice)}To grade without a gradebook, leave out --roster"
+        )
+    target_columns(copy.deepcopy(roster), matches, owners_of(matches, grades), columns)
+
+
+def _why_locked(roster: Roster, column: int, place: int) -> str:
+    """Say why the platform would ignore a grade in this cell, or return ""."""
+    row, changeable = roster.rows[place], roster.column("Grade can be changed")
+    if roster.platform == CANVAS and row[column].strip() == "N/A":
+        return f"Canvas takes no grade for {roster.name(place)} in this assignment (N/A)"
+    if changeable is not None and row[changeable].strip() == "No":
+        return f"the grade of {roster.name(place)} is locked or overridden in Moodle"
+    return ""
 
 
 def _fill_column(
     roster: Roster, column: int, lab: str, points: Mapping[int, int | None], new: bool
 ) -> list[str]:
-    most, filled = all_labs()[lab].points, 0
-    scales, excused = set(), []
+    most = all_labs()[lab].points
+    separator = "," if _has_decimal_commas(roster) else "."
+    scales: set[float | None] = set()
+    excused = []
+    changes: dict[tuple[str, str], list[str]] = defaultdict(list)
     for place, got in points.items():
+        old = roster.rows[place][column].strip()
         if got is None:
             continue
-        if roster.rows[place][column].strip().upper() == "EX":
+        if old.upper() == "EX":
             excused.append(roster.name(place))
             continue
-        maximum = maximum_of(roster, column, place) or most
-        roster.rows[place][column] = f"{round(got * maximum / most, 2):g}"
+        maximum = maximum_of(roster, column, place)
+        grade = f"{round(got * (maximum or most) / most, 2):g}".replace(".", separator)
+        roster.rows[place][column] = grade
         scales.add(maximum)
-        filled += 1
-    said = f"{lab}: {filled} of {len(roster.students)} grades filled in, in the "
-    said += f"{'new ' * new}column {roster.head[column]!r}"
-    said += "".join(f", scaled to {maximum:g} points" for maximum in sorted(scales - {most}))
-    lines = [
-        f"{said}. To use an existing column, add --column."
-        if new and roster.platform
-        else f"{said}."
-    ]
+        changes[old, grade].append(roster.name(place))
+    said = f"{lab}: {sum(map(len, changes.values()))} of {len(roster.students)} grades filled in, "
+    said += f"in the {'new ' * new}column {roster.head[column]!r}"
+    said += "".join(f", scaled to {one:g} points" for one in sorted(filter(None, scales - {most})))
+    lines = [f"{said}."]
+    if new and roster.platform:
+        lines[0] += " To use an existing column, add --column."
+    elif None in scales and not new:
+        lines[0] += f" The roster gives no maximum for it, so the grades are out of {most}."
+    lines += describe_changes(changes)
     return lines + ([f"  Left as excused: {'; '.join(excused)}."] if excused else [])
 
 
-def _write(roster: Roster, path: Path) -> None:
-    """Keep the roster's separator where its platform accepts it."""
-    accepted = {"": roster.separator, CANVAS: ",;", BLACKBOARD: ",\t"}.get(roster.platform, ",")
+def _has_decimal_commas(roster: Roster) -> bool:
+    return bool(roster.platform) and any(
+        re.fullmatch(r"\d+,\d\d?", cell) for row in roster.rows for cell in row
+    )
+
+
+def _write(roster: Roster, path: Path, filled: Sequence[int]) -> None:
+    """Write the roster in the form that its platform imports."""
+    accepted = {"": roster.separator, CANVAS: ",;"}.get(roster.platform, ",")
     separator = roster.separator if roster.separator in accepted else ","
-    quote_all = roster.platform == BLACKBOARD and separator == ","
-    write_sheet(path, [roster.head, *roster.rows], separator, quote_all)
+    rows = [roster.head, *roster.rows]
+    if roster.platform == BRIGHTSPACE:  # it asks for no names, email addresses or derived grades
+        # Its ids and its end-of-line indicator begin with "#", whatever their headings are.
+        marked = [i for i, cell in enumerate(rows[1]) if cell.startswith("#")]
+        ids = [i for name in ("OrgDefinedId", "Username") if (i := roster.column(name)) is not None]
+        kept = sorted({*marked, *ids, *filled, len(roster.head) - 1})
+        if kept[0] not in filled:  # without an id, the names are all that tells the rows apart
+            rows = [[row[i] for i in kept] for row in rows]
+    # Canvas compares this first heading exactly, so nothing may come before it.
+    bom = not (roster.platform == CANVAS and roster.head[0] == "LastName")
+    write_sheet(path, rows, separator, quote_all=roster.platform == BLACKBOARD, bom=bom)

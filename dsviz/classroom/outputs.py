@@ -6,7 +6,7 @@ import json
 from collections.abc import Sequence
 from pathlib import Path
 
-from dsviz.classroom.gradebook import Filled, Grades, fill
+from dsviz.classroom.gradebook import Filled, Grades, _check, fill
 from dsviz.classroom.gradescope import write_results
 from dsviz.classroom.layout import Entry, overview_names
 from dsviz.classroom.many import Row, results_name, write_csv, write_grades
@@ -39,6 +39,7 @@ def write_outputs(
     out: Path,
     roster: Roster | None = None,
     columns: Sequence[str] = (),
+    groups: Roster | None = None,
 ) -> Filled:
     """Write the tables, the report and the files for platforms, and return what to say of them."""
     out.mkdir(parents=True, exist_ok=True)
@@ -56,8 +57,21 @@ def write_outputs(
     if roster is None:
         return Filled([*lines, *write_uploads(grades, out)], True)
     (out / GRADEBOOK).unlink(missing_ok=True)  # an error must not leave an outdated one to import
-    filled = fill(roster, grades, out / GRADEBOOK, columns)
+    filled = fill(roster, grades, out / GRADEBOOK, columns, groups)
     return filled._replace(lines=[*lines, *filled.lines])
+
+
+def _check_roster(
+    entries: Sequence[Entry],
+    out: Path,
+    roster: Roster,
+    columns: Sequence[str],
+    groups: Roster | None,
+) -> None:
+    """Raise DsvizError, before anything is graded, if the roster could not be filled in."""
+    (out / GRADEBOOK).unlink(missing_ok=True)  # an error must not leave an outdated one to import
+    rows = [{"student": one.submitter.label, "lab": one.lab, "points": None} for one in entries]
+    _check(roster, _grades(entries, rows), columns, groups)
 
 
 def _remarks(entries: Sequence[Entry], names: dict[str, list[str]]) -> list[str]:

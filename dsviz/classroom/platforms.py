@@ -26,6 +26,8 @@ _MOODLE = re.compile(r"((.+?)(?:_(\d+))?_assignsubmission_[a-z]+)(_.*)?")
 _CANVAS_FILE = r"_(?:\d+_.+|text\.html|link\.html)"
 _ANONYMOUS = re.compile(r"(LATE_)?(anon_[A-Za-z0-9]+)" + _CANVAS_FILE)
 _CANVAS = re.compile(r"(\w+?)(_LATE)?_(\d+)" + _CANVAS_FILE)
+# A group such as "team_1" puts a short number before the user's id and the file's.
+_CANVAS_GROUP = re.compile(r"([^\W\d]+_\d\d?)(_LATE)?_(\d{3,})_\d{4,}_.+")
 # The word "attempt" is translated on some sites.
 _BLACKBOARD = re.compile(r"((.+_.+)_[^\W\d_]+_\d{4}(?:-\d\d){5})([_.].*)?")
 _RECEIPT = re.compile(r"\W*\w+ ?: *(.+) \((.+)\)")  # its first line: Name: Ada Byron (abyron)
@@ -151,7 +153,7 @@ def _brightspace(name: str) -> Submitter | None:
 def _canvas(name: str) -> Submitter | None:
     if match := _ANONYMOUS.fullmatch(name):
         return Submitter(match[2], (Person(),), ANONYMOUS, match[2], late=bool(match[1]))
-    if match := _CANVAS.fullmatch(name):
+    if match := _CANVAS_GROUP.fullmatch(name) or _CANVAS.fullmatch(name):
         label = f"{match[1]}_{match[3]}"
         return Submitter(label, (Person(match[1]),), CANVAS, match[3], late=bool(match[2]))
     return None

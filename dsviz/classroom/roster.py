@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
 
+from dsviz.classroom import _formats
 from dsviz.classroom.platforms import (
     ANONYMOUS,
     BLACKBOARD,
@@ -38,6 +39,10 @@ class NoMatchError(DsvizError):
     """A submitter has no row, or more than one."""
 
 
+class _OtherNameError(NoMatchError):
+    """A submitter's number belongs to a student with another name, as a group's number can."""
+
+
 def squashed(text: str) -> str:
     """Return only the letters and digits of a text, without case or accents."""
     return "".join(c for c in unicodedata.normalize("NFKD", text.casefold()) if c.isalnum())
@@ -66,6 +71,10 @@ def _spellings(name: str) -> Iterator[str]:
     yield from (squashed("".join(words[i:] + words[:i])) for i in range(len(words)))
 
 
+def _words(name: str) -> set[str]:
+    return {squashed(word) for word in re.split(r"[\s,_-]+", name)} - {""}
+
+
 class Roster:
     """The rows of a roster, all of the same width, with the headings in `head`.
 
@@ -78,14 +87,16 @@ class Roster:
         width = max((max(i for i, c in enumerate(r) if c.strip()) + 1 for r in rows), default=0)
         rows = [[*row, *[""] * width][:width] for row in rows]
         counts = [sum(bool(_role(cell)) for cell in row) for row in rows[:20]]
-        if any(counts):  # anything above the headings is a title
-            top = counts.index(max(counts))
-            self.head, self.rows = [cell.strip() for cell in rows[top]], rows[top + 1 :]
-            self.roles = [_role(heading) for heading in self.head]
+        top = counts.index(max(counts)) if any(counts) else 0  # anything above it is a title
+        self.head, self.rows = [cell.strip() for cell in rows[top]] if rows else [], rows[top + 1 :]
+        self._worksheet = self._worksheet_columns()
+        if any(counts) or self._worksheet or _formats.has_unknown_headings(rows):
+            self.platform = self._platform()
+            self.roles = self._roles()
         else:
             self.head, self.rows = ["student", *[""] * (width - 1)], rows
-            self.roles = ["any"] * width
-        self.platform = self._platform()
+            self.platform, self.roles = "", ["any"] * width
+        self._key = self._key_column()
         self.students = [place for place, row in enumerate(self.rows) if self._is_student(row)]
         if not self.students:
             raise DsvizError(f"{path} lists no students")
@@ -113,7 +124,9 @@ class Roster:
         if submitter.platform == ANONYMOUS:
             raise NoMatchError("Canvas hides who submitted it")
         found = self._candidates(submitter, person)
-        if len(found) > 1:  # among namesakes, a row that also has the platform's id is the one
+        # Among namesakes, a row that also has the platform's id is the one. Other platforms'
+        # numbers appear in no roster, so they could match only by chance.
+        if len(found) > 1 and submitter.platform in (CANVAS, BLACKBOARD):
             found = found & self._lookup("id", _id(submitter.key)) or found
         if not found:
             raise NoMatchError("not in the roster")
@@ -124,7 +137,11 @@ class Roster:
     def _candidates(self, submitter: Submitter, person: Person) -> set[int]:
         native = {CANVAS: CANVAS, WORKSHEET: MOODLE, BLACKBOARD: BLACKBOARD}.get(self.platform)
         if submitter.platform == native:  # a namesake with another id is someone else
-            return self._lookup("key", _id(submitter.key))
+            found = self._lookup("key", _id(submitter.key))
+            for place in found:
+                if not self._name_agrees(person.name, self.rows[place]):
+                    raise _OtherNameError(f"its number belongs to {self.name(place)}")
+            return found
         for kind in ("id", "mailbox"):
             found = {place for one in person.ids for place in self._lookup(kind, _id(one))}
             if found:
@@ -133,8 +150,27 @@ class Roster:
         emails = {_id(one) for one in person.ids if "@" in one}
         return {place for place in named if not (emails and self._emails(self.rows[place]))}
 
+    def _name_agrees(self, name: str, row: list[str]) -> bool:
+        """Whether a name from the platform's export is that of the row with the same number."""
+        given, listed = _words(name), _words(self._name(row))
+        if self.platform == BLACKBOARD or not given:
+            return True
+        if self._worksheet is None:  # Canvas joins the words of a name
+            return all(word in squashed(name) for word in listed)
+        # With anonymous submissions, Moodle calls everyone "Participant".
+        anonymous = squashed(re.sub(r"\d", "", row[self._worksheet.identifier]))
+        if squashed(name) in (anonymous, "participant"):
+            return True
+        return bool(listed) and (given <= listed or listed <= given)
+
     def _lookup(self, kind: str, key: str) -> set[int]:
         return self._index.get((kind, key), set()) if key else set()
+
+    def _worksheet_columns(self) -> _formats.Worksheet | None:
+        identifier, grade = self.column("Identifier"), self.column("Grade")
+        if identifier is None or grade is None:
+            return _formats.translated_worksheet(self.rows)
+        return _formats.Worksheet(identifier, grade, self.column("Maximum grade", "Scale"))
 
     def _platform(self) -> str:
         def has(*headings: str) -> bool:
@@ -143,13 +179,41 @@ class Roster:
         possible = any(map(is_points_possible, self.rows[:3]))
         if has("ID", "Section") and (possible or has("SIS User ID") or has("SIS Login ID")):
             return CANVAS
-        if has("Identifier", "Grade"):
+        if self._worksheet:
             return WORKSHEET
-        if has("End-of-Line Indicator"):
+        if has("End-of-Line Indicator") or _formats.is_brightspace(self.rows):
             return BRIGHTSPACE
-        if has("Username", "Availability") or any("[total pts" in h.lower() for h in self.head):
+        if has("Username", "Availability") or _formats.is_blackboard(self.head):
             return BLACKBOARD
         return MOODLE if has("Email address", "Last downloaded from this course") else ""
+
+    def _roles(self) -> list[str]:
+        """Say what each column holds: by its heading, or else by its position or its cells."""
+        roles = [_role(heading) for heading in self.head]
+        columns = [_formats.cells(self.rows, i) for i in range(len(roles))]
+        if self._worksheet and self.column("Identifier") is None:
+            identity = columns[2 : self._worksheet.grade - 1]  # the status follows these
+            ids = ["id" if any("@" in cell for cell in column) else "" for column in identity]
+            known = ["id", "name" if self._worksheet.grade > 2 else "", *ids]
+            return known + [""] * (len(roles) - len(known))
+        if self.platform == BLACKBOARD and self.column("Username") is None:
+            known = ["last", "first", "id", "id"]
+            for i, heading in enumerate(self.head[: len(known)]):
+                if _formats.is_blackboard([heading]):
+                    return roles if i < 3 else known[:i] + roles[i:]
+            return known + roles[len(known) :]
+        if any(roles):
+            return roles
+        return ["any" if _formats.identifies(column) else "" for column in columns]
+
+    def _key_column(self) -> int | None:
+        """Return the column with the id that the platform's own export of submissions uses."""
+        if self._worksheet:
+            return self._worksheet.identifier
+        if self.platform == BLACKBOARD and self.column("Username") is None:
+            return 2 if self.roles[:3] == ["last", "first", "id"] else None
+        heading = {CANVAS: "ID", BLACKBOARD: "Username"}.get(self.platform)
+        return self.column(heading) if heading else None
 
     def _is_student(self, row: list[str]) -> bool:
         if self.platform == CANVAS and (is_points_possible(row) or "Student, Test" in row):
@@ -173,9 +237,9 @@ class Roster:
         yield from (("mailbox", _id(email.partition("@")[0])) for email in self._emails(row))
         words = [cell for cell in self._cells(row, "any") if not re.search(r"[\d@]", cell)]
         parts = " ".join(self._cells(row, "first") + self._cells(row, "last"))
-        for name in {self._name(row), parts, " ".join(words), *self._cells(row, "name", "any")}:
+        joined = [self._name(row), parts, " ".join(words), " ".join(words[:2])]
+        for name in {*joined, *self._cells(row, "name", "any")}:
             yield from (("name", spelling) for spelling in _spellings(name))
-        heading = {CANVAS: "ID", WORKSHEET: "Identifier", BLACKBOARD: "Username"}.get(self.platform)
-        if heading and (column := self.column(heading)) is not None:
-            key = re.sub(r"^\D*", "", row[column]) if self.platform == WORKSHEET else row[column]
-            yield "key", _id(key)
+        if self._key is not None:
+            key = row[self._key]
+            yield "key", _id(re.sub(r"^\D*", "", key) if self._worksheet else key)

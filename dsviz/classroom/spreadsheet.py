@@ -88,11 +88,16 @@ def _unwrapped(cell: str) -> str:
 
 
 def write_sheet(
-    path: Path, rows: Iterable[Sequence[str]], separator: str = ",", quote_all: bool = False
+    path: Path,
+    rows: Iterable[Sequence[str]],
+    separator: str = ",",
+    quote_all: bool = False,
+    bom: bool = True,
 ) -> None:
-    """Write rows as UTF-8, with the byte-order mark that Excel needs to recognize it."""
+    """Write rows as UTF-8. Excel needs the byte-order mark, `bom`, to recognize that."""
     quoting: Literal[0, 1] = csv.QUOTE_ALL if quote_all else csv.QUOTE_MINIMAL
-    with path.open("w", encoding="utf-8-sig", newline="", errors="backslashreplace") as file:
+    encoding = "utf-8-sig" if bom else "utf-8"
+    with path.open("w", encoding=encoding, newline="", errors="backslashreplace") as file:
         writer = csv.writer(file, delimiter=separator, quoting=quoting)
         writer.writerows([as_text(cell) for cell in row] for row in rows)
 

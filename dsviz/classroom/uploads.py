@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -9,6 +10,8 @@ from dsviz.classroom.gradebook import Grades
 from dsviz.classroom.platforms import ANONYMOUS, BLACKBOARD, CANVAS, MOODLE
 from dsviz.classroom.spreadsheet import write_sheet
 from dsviz.grading.lab import all_labs
+
+_GROUP_NAME = re.compile(r"\b(team|group|groupe|grupp[eo]|grupo|equipo|[eé]quipe)(\b|\d)", re.I)
 
 
 def write_uploads(grades: Grades, out: Path) -> Iterator[str]:
@@ -22,6 +25,10 @@ def write_uploads(grades: Grades, out: Path) -> Iterator[str]:
         ]
         write_sheet(out / "canvas.csv", rows)
         yield f"To import into Canvas: {out / 'canvas.csv'}"
+        yield (
+            "  Its points are not scaled, and it lists only one member of a group. For a group "
+            "assignment or one that is not worth 10 points, grade with --roster instead."
+        )
     if students := _of(grades, BLACKBOARD):
         labs = _labs(students)
         rows = [["Username", *labs], *([s.key, *_cells(got, labs)] for s, got in students.items())]
@@ -29,18 +36,33 @@ def write_uploads(grades: Grades, out: Path) -> Iterator[str]:
         yield f"To import into Blackboard: {out / 'blackboard.csv'}"
     students = _of(grades, MOODLE)
     for lab in _labs(students):  # a participant's number is valid for one assignment only
-        rows = [["Identifier", "Full name", "Grade", "Last modified (grade)"]]
-        for student, got in students.items():
-            if got.get(lab) is not None:
-                name = student.people[0].name
-                rows.append([f"Participant {student.key}", name, str(got[lab]), "-"])
-        write_sheet(out / f"moodle-{lab}.csv", rows)
-        yield f"To upload to Moodle as a grading worksheet: {out / f'moodle-{lab}.csv'}"
+        yield from _write_worksheet(students, lab, out / f"moodle-{lab}.csv")
     if _of(grades, ANONYMOUS):
         yield (
             "Canvas imports no grades for an anonymous assignment that has not been posted. "
             "See docs/gradebooks.md for what to do."
         )
+
+
+def _write_worksheet(grades: Grades, lab: str, path: Path) -> Iterator[str]:
+    rows = [["Identifier", "Full name", "Grade", "Last modified (grade)"]]
+    advice = "grade with --roster and the assignment's grading worksheet"
+    for student, got in grades.items():
+        if got.get(lab) is None:
+            continue
+        name = student.people[0].name
+        if not student.key or _GROUP_NAME.search(name):
+            path.unlink(missing_ok=True)
+            yield f"No Moodle worksheet for {lab}, because {name} looks like a group: {advice}."
+            return
+        rows.append([f"Participant {student.key}", name, str(got[lab]), "-"])
+    write_sheet(path, rows)
+    yield f"To upload to Moodle as a grading worksheet: {path}"
+    yield (
+        "  Do not upload it for a group assignment, because Moodle would take a group's number "
+        "for a student's. For groups, a language other than English or a maximum other than 10, "
+        f"{advice}."
+    )
 
 
 def _of(grades: Grades, platform: str) -> Grades:

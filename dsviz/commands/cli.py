@@ -223,7 +223,13 @@ def _parser() -> argparse.ArgumentParser:
     )  # fmt: skip
     grade.add_argument(
         "--column", action="append", default=[], metavar="[LAB=]HEADING",
-        help="the roster's column for a lab; repeat it for several labs",
+        help="the roster's column for a lab, whose grades may be overwritten; repeat it for "
+            "several labs",
+    )  # fmt: skip
+    grade.add_argument(
+        "--groups", type=Path, metavar="FILE",
+        help="a list of students with a Group column, such as Canvas's export of a group set; "
+            "every member gets the group's grade",
     )  # fmt: skip
     grade.add_argument(
         "--by-folder", action="store_true", help="take each top-level folder for one student"
@@ -376,6 +382,8 @@ def _grade(args: argparse.Namespace) -> int:
 
     if args.column and args.roster is None:
         raise DsvizError("--column names a column of the roster: add --roster FILE")
+    if args.groups is not None and args.roster is None:
+        raise DsvizError("--groups fills in the roster for each member: add --roster FILE")
     classes = [path for path in args.paths if is_class(path) and args.gradescope is None]
     if args.gradescope is not None and len(args.paths) > 1:
         raise DsvizError("--gradescope grades one student: pass one notebook or folder")
@@ -387,7 +395,7 @@ def _grade(args: argparse.Namespace) -> int:
 
         return grade_folders(
             args.paths, args.out, args.executor, args.jobs, args.secret, args.lab, args.json,
-            args.roster, args.column, args.by_folder,
+            args.roster, args.column, args.by_folder, args.groups,
         )  # fmt: skip
     if args.roster is not None:
         raise DsvizError("--roster needs a folder or zip with the submissions of a class")

@@ -17,7 +17,7 @@ from dsviz.classroom.feedback import page
 from dsviz.classroom.gradescope import write_results
 from dsviz.classroom.layout import Entry, collect
 from dsviz.classroom.many import Row, executor_of, grade_folder, task_of
-from dsviz.classroom.outputs import annotated, write_outputs
+from dsviz.classroom.outputs import _check_roster, annotated, write_outputs
 from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import notebooks_in, submission_at
 from dsviz.classroom.work import Task, graded, not_graded
@@ -119,6 +119,7 @@ def grade_folders(
     roster: Path | None = None,
     columns: Sequence[str] = (),
     by_folder: bool = False,
+    groups: Path | None = None,
 ) -> int:
     """Grade folders of submissions into `out`; return 0, or 1 when something got no mark or has no
     place in the `roster`.
@@ -129,14 +130,18 @@ def grade_folders(
         raise DsvizError(f"--jobs {jobs} must be 1 or more")
     jobs = jobs or len(getattr(os, "sched_getaffinity", lambda _: range(os.cpu_count() or 1))(0))
     key = None if secret is None else secret_in(secret)
-    if roster is not None and roster.resolve().parent == out.resolve():
-        raise DsvizError(f"the results in {out} could overwrite {roster}; move it out of there")
+    for given in (roster, groups):
+        if given is not None and given.resolve().parent == out.resolve():
+            raise DsvizError(f"the results in {out} could overwrite {given}; move it out of there")
     students = None if roster is None else Roster(roster)
+    members = None if groups is None else Roster(groups)
     # Files are named from the folder that all roots share, so that no two have the same name.
     roots = list(dict.fromkeys(Path(os.path.abspath(f)) if folders[1:] else f for f in folders))
     base = Path(os.path.commonpath(roots))
     found = collect(roots, out, by_folder)
     entries = list({e.path: e for root in roots for e in _of_lab(root, found[root], lab)}.values())
+    if students is not None:
+        _check_roster(entries, out, students, columns, members)
     total = len(entries)
     rows: list[Row] = []
     bar = tqdm(total=total, unit="notebook", disable=None)  # None: only on a terminal
@@ -159,7 +164,7 @@ def grade_folders(
         )
         return 130
     rows = annotated(entries, rows)
-    written = write_outputs(entries, rows, out, students, columns)
+    written = write_outputs(entries, rows, out, students, columns, members)
     if as_json:
         print(json.dumps(rows, indent=1, ensure_ascii=False))
     else:

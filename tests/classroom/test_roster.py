@@ -58,7 +58,7 @@ def filled(tmp_path):
         roster = Roster(path)
         lines, complete = fill(roster, grades, out, columns)
         with open(out, encoding="utf-8-sig", newline="") as file:
-            separator = "," if roster.platform == "Moodle worksheet" else roster.separator
+            separator = "," if roster.platform else roster.separator
             return list(csv.reader(file, delimiter=separator)), "\n".join(lines), complete
 
     return run

@@ -1,0 +1,84 @@
+"""Reads what a gradebook says about a column: its title, and whether it takes points."""
+
+from __future__ import annotations
+
+import re
+
+from dsviz.classroom._formats import BLACKBOARD_SUFFIX
+from dsviz.classroom.platforms import BLACKBOARD, BRIGHTSPACE, CANVAS
+from dsviz.classroom.roster import Roster, is_points_possible
+
+#: What platforms write, in lower case, in a cell that has no grade.
+NO_GRADE = ("", "-", "ex", "n/a", "needs grading", "in progress")
+
+# What Moodle, Canvas and Brightspace add to an assignment's title.
+_DECORATION = re.compile(
+    r"^Assignment: | ?\((\d+|Real|Percentage|Letter)\)$| ?<[^<>]*>$"
+    r"| ((Points|Weighted|Text) Grade|(Scheme|Grade) Symbol)\b.*",
+    re.IGNORECASE,
+)
+_NUMBER = r"(\d(?:[\d.,]|\s(?=\d{3}))*)"
+_PERCENTAGE = re.compile(r"p[eo]u?rcent|pro[cz]ent|%", re.IGNORECASE)
+
+
+def title_of(heading: str) -> str:
+    """Return a heading without what the platform has added to it."""
+    return _DECORATION.sub("", BLACKBOARD_SUFFIX.sub("", heading))
+
+
+def stated_maximum(roster: Roster, column: int, place: int) -> str | None:
+    """Return the text that says what a cell is out of, or None if this roster has no such text."""
+    heading = roster.head[column]
+    if roster.platform == CANVAS:
+        return next((row[column].strip() for row in roster.rows if is_points_possible(row)), None)
+    if roster._worksheet and roster._worksheet.maximum is not None:
+        return roster.rows[place][roster._worksheet.maximum].strip()
+    if roster.platform == BLACKBOARD and (details := _blackboard_details(heading)):
+        return found[1] if (found := re.search(_NUMBER, details)) else ""
+    if roster.platform == BRIGHTSPACE:
+        found = re.search(f"MaxPoints: *{_NUMBER}", heading, re.IGNORECASE)
+        found = found or re.search(rf"<[^<>:]*: *{_NUMBER}[^<>]*>$", heading)
+        return found[1] if found else None
+    return None
+
+
+def as_number(text: str, thousands: bool = True) -> float | None:
+    """Read a number with a decimal point or comma, and perhaps with groups of three digits."""
+    groups = r"(?:[.,\s]\d{3})*" if thousands else ""
+    number = re.fullmatch(rf"(\d+{groups})(?:[.,](\d+))?", text.strip())
+    return float(re.sub(r"\D", "", number[1]) + "." + (number[2] or "0")) if number else None
+
+
+def why_no_points(roster: Roster, column: int) -> str:
+    """Say why the platform would not read points in a column and what to do, or return ""."""
+    heading = roster.head[column]
+    maximum = stated_maximum(roster, column, roster.students[0]) or ""
+    if roster._worksheet and column != roster._worksheet.grade:
+        grade = roster.head[roster._worksheet.grade]
+        return f"is not where Moodle reads grades, which is {grade!r}. Leave out --column"
+    if roster._worksheet and maximum and as_number(maximum) is None:
+        return (
+            f"has a scale ({', '.join(maximum.splitlines())}) instead of points. Set the "
+            "assignment's grade type to Point and download the worksheet again, or grade without "
+            "--roster and enter the grades from grades.csv by hand"
+        )
+    if roster.platform == CANVAS and maximum and as_number(maximum) is None:
+        return "is read-only. Choose the assignment's column with --column"
+    if roster.platform == BLACKBOARD:
+        details = _blackboard_details(heading)
+        # Out of 100, it does not matter whether a number is read as points or as a percentage.
+        percentage = _PERCENTAGE.search(details) and as_number(maximum) != 100
+        if percentage or re.search(r"\b(Letter|Complete)\b", details):
+            return "does not show points. Set its primary display to Score, and download it again"
+    if roster.platform == BRIGHTSPACE and re.search(
+        r" ((Weighted|Text) Grade|(Scheme|Grade) Symbol)( <.*)?$|<Pass.?Fail", heading
+    ):
+        return "does not take points. Make it a numeric item, and export it with Points grade"
+    if re.search(r"\((Percentage|Letter)\)$", heading, re.IGNORECASE):
+        return "does not take points. Export the grades again with the display type Real"
+    return ""
+
+
+def _blackboard_details(heading: str) -> str:
+    found = BLACKBOARD_SUFFIX.search(heading)
+    return found[1] or found[2] or "" if found else ""

@@ -1,0 +1,362 @@
+"""No grade is overwritten, and no student is chosen, on a guess."""
+
+import csv
+import re
+import shlex
+
+import pytest
+from classroom.test_platforms import OTHER, table
+from classroom.test_students import put
+
+from dsviz.classroom.gradebook import fill
+from dsviz.classroom.platforms import owners
+from dsviz.classroom.roster import Roster
+from dsviz.classroom.uploads import write_uploads
+from dsviz.commands.cli import main
+from dsviz.errors import DsvizError
+
+LAB = "10-cqrs"
+NAMES = ["Mira Okafor", "Jonas Lind", "Emi Sato", "Tomas Vega"]
+CANVAS = {"okaformira_4101_90011_a": 2, "lindjonas_LATE_4102_90012_a": 1, "satoemi_4103_90013_a": 0}
+FILE = "_assignsubmission_file"
+MOODLE = {f"{NAMES[i]}_{6101 + i}{FILE}": 2 - i for i in range(3)}
+TEAMS = {f"Team Red_31{FILE}": 2, f"Team Blue_32{FILE}": 1}
+BLACKBOARD = {f"Lab 10_u{i}_attempt_2026-10-14-12-00-00_a": 2 - i for i in range(3)}
+BRIGHTSPACE = {f"710{i}-880 - {NAMES[i]} - Oct 14, 2026 1200 PM": 2 - i for i in range(3)}
+ENGLISH = "Identifier,Full name,Email address,Status,Grade,Maximum grade,Grade can be changed"
+GERMAN = "ID,Vollständiger Name,E-Mail-Adresse,Status,Bewertung,Bestwertung,Änderbar"
+ITALIAN = "Identificativo,Nome,Indirizzo email,Stato,Valutazione,Valutazione massima,Modificabile"
+JAPANESE = "識別子,フルネーム,メールアドレス,ステータス,評点,最大評点,評定は変更可能です"
+RED_AND_BLUE = ["Team Red", "Team Red", "Team Blue", "Team Blue"]
+
+
+def canvas(*columns):
+    """Each column is its heading, its maximum, and the grade that everyone has."""
+    heads, maxima, grades = map(list, zip(*columns, strict=True))
+    people = [", ".join(reversed(name.split())) for name in NAMES]
+    return [
+        ["Student", "ID", "SIS Login ID", "Section", *heads],
+        ["Points Possible", "", "", "", *maxima],
+        *([name, str(4101 + i), f"u{i}", "A", *grades] for i, name in enumerate(people)),
+    ]
+
+
+def worksheet(head=ENGLISH, word="Participant ", maximum="10.00", grade="", ids=range(6101, 6105)):
+    rest = ["Submitted", grade, maximum, "Yes", "14 October 2026, 12:00", "-"]
+    rows = [
+        [f"{word}{n}", name, f"{n}@example.edu", *rest] for n, name in zip(ids, NAMES, strict=True)
+    ]
+    return [[*head.split(","), "Submitted at", "Graded at"], *rows]
+
+
+def with_column(rows, position, *cells):
+    return [[*row[:position], c, *row[position:]] for row, c in zip(rows, cells, strict=True)]
+
+
+def blackboard(heading, head="Last Name,First Name,Username,Student ID"):
+    rows = [[*reversed(name.split()), f"u{i}", f"001200{i}", ""] for i, name in enumerate(NAMES)]
+    return [[*head.split(","), heading], *rows]
+
+
+def brightspace(*headings):
+    rows = [[f"#00{i}", *name.split(), *[""] * len(headings), "#"] for i, name in enumerate(NAMES)]
+    return [["OrgDefinedId", "First Name", "Last Name", *headings, "End-of-Line Indicator"], *rows]
+
+
+def group_set(*groups):
+    rows = [[NAMES[i], str(4101 + i), f"u{i}", "A", group] for i, group in enumerate(groups)]
+    return [["name", "canvas_user_id", "login_id", "sections", "group_name"], *rows]
+
+
+def saved(path, rows):
+    with open(path, "w", encoding="utf-8", newline="") as file:
+        csv.writer(file).writerows(rows)
+    return path
+
+
+def grades_of(export, folder):
+    """Read the submitters from the names in an export, which maps each name to its points."""
+    found = owners(folder, [folder / name for name in export])
+    points = {submitter: export[path.name] for submitter, path in found}
+    return {who: got if isinstance(got, dict) else {LAB: got} for who, got in points.items()}
+
+
+def column(rows, heading):
+    return [row[rows[0].index(heading)] for row in rows[-4:]]
+
+
+@pytest.fixture
+def filled(tmp_path):
+    """Fills in a roster; returns its rows, what was said, and whether every grade found a row."""
+
+    def run(rows, export, *columns, groups=None):
+        roster, out = Roster(saved(tmp_path / "roster.csv", rows)), tmp_path / "out.csv"
+        members = groups and Roster(saved(tmp_path / "groups.csv", groups))
+        lines, complete = fill(roster, grades_of(export, tmp_path), out, columns, members)
+        return table(out), "\n".join(lines), complete
+
+    return run
+
+
+# The column -------------------------------------------------------------------------------------
+
+QUIZ = ("Reading quiz: 10 CQRS (701)", "5.00", "4.00")
+
+
+def test_a_quiz_that_mentions_the_lab_keeps_its_grades(filled):
+    roster = canvas(QUIZ, ("Lab 10 (702)", "10.00", ""))
+    with pytest.raises(DsvizError, match="choose one with --column"):
+        filled(roster, CANVAS)
+    rows, _, _ = filled(roster, CANVAS, "Lab 10")
+    assert column(rows, QUIZ[0]) == ["4.00"] * 4
+    assert column(rows, "Lab 10 (702)") == ["2", "1", "0", ""]
+
+
+@pytest.mark.parametrize(
+    "title",
+    [LAB, "Lab 10: CQRS", "CQRS", "Lab 10 - A read model that survives crashes and rebuilds"],
+)
+def test_the_labs_own_column_is_used(title, filled):
+    others = [] if title == "CQRS" else [QUIZ]
+    rows, _, _ = filled(canvas(*others, (f"{title} (7)", "20.00", "")), CANVAS)
+    assert column(rows, f"{title} (7)") == ["4", "2", "0", ""]
+
+
+DOUBTFUL = {
+    "a graded quiz": canvas(QUIZ),
+    "an empty quiz": canvas(("Mira's 10-cqrs quiz (7)", "5.00", "")),
+    "the title": canvas(("Essay: A read model that survives crashes and rebuilds", "5", "3")),
+    "letters under a likely title": canvas(("Lab 10 (7)", "10.00", "B+")),
+    "letters under the exact title": canvas((f"{LAB} (7)", "10.00", "B+")),
+    "no points": canvas((f"{LAB} (7)", "0.00", "")),
+}
+
+
+@pytest.mark.parametrize("case", DOUBTFUL)
+def test_a_doubtful_column_stops_the_run_and_the_advice_works(case, filled):
+    with pytest.raises(DsvizError) as error:
+        filled(DOUBTFUL[case], CANVAS)
+    option = shlex.split(re.search(r"add --column (.*)\. Otherwise", str(error.value))[1])
+    assert filled(DOUBTFUL[case], CANVAS, *option)[0][4][4] == "0"
+
+
+def test_a_new_column_can_be_asked_for(filled):
+    rows, _, _ = filled(canvas(QUIZ), CANVAS, f"{LAB}={LAB}")
+    assert (column(rows, QUIZ[0]), column(rows, LAB)) == (["4.00"] * 4, ["2", "1", "0", ""])
+
+
+def test_ids_are_never_overwritten(filled):
+    with pytest.raises(DsvizError, match="has no column 'ID' for grades"):
+        filled(canvas(QUIZ), CANVAS, "ID")
+
+
+def test_the_wrong_labs_notebook_does_not_replace_an_earlier_grade(filled):
+    roster = canvas(("04-quorum (6)", "10.00", "9.00"), (f"{LAB} (7)", "10.00", ""))
+    with pytest.raises(DsvizError, match=f"by mistake. To skip them, add --lab {LAB}"):
+        filled(roster, CANVAS | {"vegatomas_4104_90014_a": {"04-quorum": 0}})
+
+
+SCALE = ENGLISH.replace("Maximum grade", "Scale")
+NO_POINTS = {
+    "a scale": (worksheet(SCALE, maximum="Fail\nPass"), MOODLE, r"scale \(Fail, Pass\) instead"),
+    "a German scale of numbers": (worksheet(GERMAN, maximum="1\n2\n3"), MOODLE, "has a scale"),
+    "letters": (blackboard(f"{LAB} [Total Pts: 10 Letter] |5"), BLACKBOARD, "display to Score"),
+    "percent": (blackboard(f"{LAB} [Puntos: 20 Porcentaje] |5"), BLACKBOARD, "display to Score"),
+    "symbols": (brightspace(f"{LAB} Scheme Symbol"), BRIGHTSPACE, "with Points grade"),
+    "pass or fail": (
+        brightspace(f"{LAB} Points Grade <PassFail MaxPoints:10>"),
+        BRIGHTSPACE,
+        "numeric item",
+    ),
+    "Moodle's percentages": (
+        with_column([["Name"], *zip(NAMES)], 1, f"Assignment: {LAB} (Percentage)", *"----"),
+        MOODLE,
+        "display type Real",
+    ),
+}
+
+
+@pytest.mark.parametrize("case", NO_POINTS)
+def test_a_column_that_takes_no_points_is_refused(case, filled, tmp_path):
+    rows, export, advice = NO_POINTS[case]
+    with pytest.raises(DsvizError, match=advice):
+        filled(rows, export)
+    assert not (tmp_path / "out.csv").exists()
+
+
+def test_a_worksheet_takes_grades_only_in_its_grade_column(filled):
+    with pytest.raises(DsvizError, match="not where Moodle reads grades"):
+        filled(worksheet(), MOODLE, "Maximum grade")
+
+
+def test_brightspace_gets_the_ids_and_the_points_only(filled):
+    points = f"{LAB} Points Grade <Numeric MaxPoints:25>"
+    derived = [f"{LAB} Weighted Grade <Numeric MaxPoints:25>", f"{LAB} Scheme Symbol"]
+    rows, _, _ = filled(brightspace(points, *derived), BRIGHTSPACE)
+    assert rows[0] == ["OrgDefinedId", points, "End-of-Line Indicator"]
+    assert column(rows, points) == ["5", "2.5", "0", ""]
+
+
+def test_a_grade_that_the_platform_would_ignore_is_reported(filled):
+    locked = worksheet()
+    locked[1][6] = "No"
+    rows, said, complete = filled(locked, MOODLE)
+    assert (column(rows, "Grade"), complete) == (["", "1", "0", ""], False)
+    assert "is locked" in said
+    assert "0 of 4 grades" in filled(canvas((LAB, "10.00", "N/A")), CANVAS)[1]
+
+
+def test_the_changes_are_printed(filled):
+    roster = canvas((LAB, "10.00", ""))
+    roster[3][4], roster[4][4] = "7.50", "0.00"
+    assert filled(roster, CANVAS)[1].splitlines()[2:5] == [
+        "  no grade -> 2: Okafor, Mira (4101)",
+        "  7.50 -> 1 (overwritten): Lind, Jonas (4102)",
+        "  Unchanged: 1.",
+    ]
+
+
+def test_canvas_with_separate_names_gets_no_byte_order_mark(filled, tmp_path):
+    roster = canvas((LAB, "10.00", ""))
+    names = [["LastName", "FirstName"], ["Points Possible", ""]]
+    names += [row[0].split(", ") for row in roster[2:]]
+    assert filled([a + b[1:] for a, b in zip(names, roster, strict=True)], CANVAS)[2]
+    assert (tmp_path / "out.csv").read_bytes().startswith(b"LastName,")
+
+
+# Other languages --------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("head", "word", "maximum", "old", "expected"),
+    [
+        (GERMAN, "Teilnehmer/in", "100,00", "", ["20", "10", "0", ""]),
+        (GERMAN, "Teilnehmer/in", "25,00", "25,00", ["5", "2,5", "0", "25,00"]),
+        (ITALIAN, "Partecipante", "30,00", "", ["6", "3", "0", ""]),
+        (JAPANESE, "参加者", "50.000", "", ["10", "5", "0", ""]),
+    ],
+)
+def test_a_translated_worksheet_is_filled_in(head, word, maximum, old, expected, filled):
+    roster = worksheet(head, word, maximum, old)
+    rows, _, complete = filled(roster, MOODLE)
+    assert (rows[0], [row[4] for row in rows[1:]], complete) == (roster[0], expected, True)
+
+
+def test_a_translated_worksheet_with_anonymous_students(filled):
+    roster = [row[:1] + row[3:] for row in worksheet(GERMAN, "Teilnehmer/in", "20,00")]
+    rows, _, _ = filled(roster, {f"Teilnehmerin_6102{FILE}": 7})
+    assert column(rows, "Bewertung") == ["", "14", "", ""]
+
+
+def test_a_translated_worksheet_that_was_cut_down_is_not_taken_for_a_list(filled):
+    with pytest.raises(DsvizError, match="language set to English"):
+        filled([row[:5] for row in worksheet(GERMAN, "Teilnehmer/in")], MOODLE)
+
+
+@pytest.mark.parametrize(
+    ("head", "details"),
+    [
+        ("Apellidos,Nombre,Nombre de usuario,ID de estudiante", "Puntos totales: 100 Puntuación"),
+        ("Nom,Prénom,Nom d'utilisateur,Code étudiant", "Total des points : jusqu'à 100 Note"),
+        ("姓,名,用户名,学生 ID", "总分：100 分数"),
+    ],
+)
+def test_a_translated_blackboard_column_is_scaled(head, details, filled, tmp_path):
+    heading = f"{LAB} [{details}] |5510"
+    rows, _, _ = filled(blackboard(heading, head), BLACKBOARD)
+    assert column(rows, heading) == ["20", "10", "0", ""]
+    assert '"Okafor","Mira",' in (tmp_path / "out.csv").read_text("utf-8")
+
+
+def test_unknown_headings_are_not_a_student(filled):
+    head = ["Voornaam", "Achternaam", "E-mailadres", f"Opdracht: {LAB} (Echt)"]
+    roster = [head, *([*name.split(), f"{i}@example.edu", "-"] for i, name in enumerate(NAMES))]
+    with pytest.raises(DsvizError, match="--column"):
+        filled(roster, MOODLE)
+    rows, said, _ = filled(roster, MOODLE, head[3])
+    assert (rows[0], column(rows, head[3])) == (head, ["2", "1", "0", "-"])
+    assert "gives no maximum" in said
+
+
+# Groups -----------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("ids", [(32, 33, 34, 31), range(6101, 6105)])
+@pytest.mark.parametrize(("head", "group"), [(ENGLISH, "Group"), (GERMAN, "Gruppe")])
+@pytest.mark.parametrize("marker", [False, True])
+def test_each_member_of_a_moodle_group_gets_the_grade(ids, head, group, marker, filled):
+    roster = with_column(worksheet(head, ids=ids), 4, group, *RED_AND_BLUE)
+    if marker:
+        roster = with_column(roster, 5, "Marker", *["Ada Byron"] * 4)
+    rows, _, complete = filled(roster, TEAMS)
+    assert (column(rows, head.split(",")[4]), complete) == (["2", "2", "1", "1"], True)
+
+
+def test_a_groups_number_is_not_a_participants(filled):
+    rows, said, complete = filled(worksheet(ids=(32, 33, 34, 31)), TEAMS)
+    assert (column(rows, "Grade"), complete) == ([""] * 4, False)
+    assert "its number belongs to Tomas Vega" in said
+
+
+def test_moodle_group_names_lose_characters_and_the_default_group_is_no_team(filled):
+    names = ["R&D: 1.1", "R&D: 11", "Default group", "Default group"]
+    export = {f"Ramp;D 1.1_1{FILE}": 2, f"RD 11_2{FILE}": 1, f"Default group{FILE}": 9}
+    rows, said, complete = filled(with_column(worksheet(), 4, "Group", *names), export)
+    assert (column(rows, "Grade"), complete) == (["2", "1", "", ""], False)
+    assert "everyone without a group" in said
+
+
+def test_a_marker_who_also_submitted_is_not_a_group(filled):
+    roster = with_column(worksheet(GERMAN), 4, "Bewerter/in", *[NAMES[0]] * 4)
+    assert column(filled(roster, MOODLE)[0], "Bewertung") == ["2", "1", "0", ""]
+
+
+def test_a_graded_worksheet_may_be_another_assignments_when_groups_submit(filled):
+    roster = with_column(worksheet(grade="9.00"), 4, "Group", *RED_AND_BLUE)
+    with pytest.raises(DsvizError, match=f"--column {LAB}=Grade"):
+        filled(roster, TEAMS)
+    assert column(filled(roster, TEAMS, "Grade")[0], "Grade") == ["2", "2", "1", "1"]
+
+
+def test_a_worksheet_lists_the_groups_for_another_roster(filled):
+    groups = with_column(worksheet(), 4, "Group", *RED_AND_BLUE)
+    roster = [["Email"], *([row[2]] for row in groups[1:])]
+    assert column(filled(roster, TEAMS, groups=groups)[0], LAB) == ["2", "2", "1", "1"]
+
+
+def test_each_member_of_a_canvas_group_gets_the_grade(filled):
+    export = {"team_1_4102_90011_a": 2, "teamblue_LATE_4103_90012_a": 1, "tomasvega_4104_9_a": 7}
+    roster, groups = canvas((LAB, "10.00", "")), group_set("Team_1", "Team_1", "Team Blue", "")
+    rows, _, complete = filled(roster, export, groups=groups)
+    assert (column(rows, LAB), complete) == (["2", "2", "1", "7"], True)
+    rows, said, complete = filled(roster, export)
+    assert (column(rows, LAB), complete, "add --groups" in said) == (["", "", "", "7"], False, True)
+
+
+def test_a_canvas_group_from_another_group_set_gets_no_grade(filled):
+    groups = group_set(*RED_AND_BLUE)
+    rows, said, _ = filled(canvas((LAB, "10.00", "")), {"teamred_4103_90011_a": 2}, groups=groups)
+    assert "user 4103 is not in that group" in said
+    assert column(rows, LAB) == [""] * 4
+
+
+def test_without_a_roster_moodle_groups_get_no_worksheet(tmp_path):
+    said = "\n".join(write_uploads(grades_of(TEAMS, tmp_path), tmp_path))
+    assert ("grade with --roster" in said, list(tmp_path.iterdir())) == (True, [])
+
+
+# The command ------------------------------------------------------------------------------------
+
+
+def test_the_command_stops_before_grading_and_its_advice_works(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(put(tmp_path, {"in/teamred_4101_90011_10-cqrs.ipynb": OTHER}))
+    saved("r.csv", canvas(QUIZ, ("Lab 10 (702)", "10.00", "")))
+    saved("g.csv", group_set(*RED_AND_BLUE))
+    command = ["grade", "in", "--roster", "r.csv", "--jobs", "1"]
+    for option in (["--groups", "g.csv"], ["--column", "Lab 10"]):
+        assert main(command) == 2
+        assert option[0] in capsys.readouterr().err
+        assert not (tmp_path / "graded").exists()
+        command += option
+    assert main(command) == 0
+    assert column(table("graded/gradebook.csv"), "Lab 10 (702)") == ["0", "0", "", ""]
