@@ -4,7 +4,7 @@ name: dsviz
 channels:
   - conda-forge
 dependencies:
-  - python>=3.11
+  - python>=3.11,<3.15
   - pip
   - pip:
       - -e .[engines]

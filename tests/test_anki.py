@@ -122,6 +122,12 @@ def test_without_genanki_only_the_package_is_unavailable(tmp_path, monkeypatch):
     assert [file.name for file in tmp_path.iterdir()] == ["cards.txt"]
 
 
+def test_a_package_leaves_no_temporary_file(tmp_path, monkeypatch):
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
+    anki_cards(tmp_path / "cards.apkg", LESSON)
+    assert [file.name for file in tmp_path.iterdir()] == ["cards.apkg"]
+
+
 def test_unwritable_package_is_explained(tmp_path):
     with pytest.raises(DsvizError, match="cannot be written"):
         anki_cards(tmp_path / "missing" / "cards.apkg")

@@ -1,8 +1,10 @@
 """The files around the code: one list of dependencies, and nothing that only one machine has."""
 
+import ast
 import json
 import re
 import subprocess
+import sys
 import tomllib
 from pathlib import Path
 
@@ -19,12 +21,13 @@ PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["
 
 def drift(text: str) -> list[str]:
     """Return the lines in which an environment.yml is more, or less, than a door to pyproject."""
+    newest = max(int(name.rsplit(".", 1)[1]) for name in PROJECT["classifiers"] if ":: 3." in name)
     wanted = [
         "name: dsviz",
         "channels:",
         "  - conda-forge",
         "dependencies:",
-        f"  - python{PROJECT['requires-python']}",
+        f"  - python{PROJECT['requires-python']},<3.{newest + 1}",
         "  - pip",
         "  - pip:",
         "      - -e .[engines]",
@@ -52,6 +55,7 @@ def test_conda_installs_what_pyproject_lists(environment):
         ("      - -e .[engines]\n", "      - -e .[engines]\n      - tqdm\n"),
         ("      - -e .[engines]\n", "      - -e .\n"),
         ("python>=3.11", "python>=3.9"),
+        (",<3.15", ""),
         ("  - pip:\n      - -e .[engines]\n", ""),
     ],
 )
@@ -67,6 +71,36 @@ def test_the_engines_that_conda_installs_exist():
 def test_classifiers_start_at_the_oldest_python():
     versions = [name.rsplit(" ", 1)[1] for name in PROJECT["classifiers"] if ":: 3." in name]
     assert PROJECT["requires-python"] == f">={versions[0]}"
+
+
+# ---- what the package imports is declared -----------------------------------------------------
+
+DISTRIBUTIONS = {"PIL": "pillow", "bs4": "beautifulsoup4", "yaml": "pyyaml"}
+#: Modules that belong to the interface of a declared package.
+DISTRIBUTIONS |= {"IPython": "jupyterlab", "jupyter_client": "jupyterlab", "arro3": "deltalake"}
+
+
+def undeclared(source: str) -> set[str]:
+    """Return the imported packages that are neither dependencies nor in an extra."""
+    groups = [PROJECT["dependencies"], *PROJECT["optional-dependencies"].values()]
+    declared = {re.split(r"[^\w.-]", line)[0] for group in groups for line in group}
+    imported = set()
+    for node in ast.walk(ast.parse(source)):
+        if isinstance(node, ast.Import):
+            imported |= {alias.name for alias in node.names}
+        elif isinstance(node, ast.ImportFrom) and not node.level:
+            imported.add(node.module)
+    packages = {name.partition(".")[0] for name in imported} - sys.stdlib_module_names
+    return {DISTRIBUTIONS.get(name, name.replace("_", "-")) for name in packages} - declared
+
+
+def test_every_imported_package_is_declared():
+    found = {path: undeclared(path.read_text("utf-8")) for path in ROOT.glob("dsviz/**/*.py")}
+    assert not {path: names for path, names in found.items() if names}
+
+
+def test_an_undeclared_package_is_found():
+    assert undeclared("import os\nfrom PIL import Image\nfrom scipy.stats import norm") == {"scipy"}
 
 
 # ---- the list of what belongs to a lesson ----------------------------------------------------
@@ -102,6 +136,10 @@ HOSTS = r"|".join(
 STRAY = {
     "a path of one machine": re.compile(r"(?<![\w.])/(work|root|home/\w+|Users/\w+)/\w"),
     "a host of a package registry": re.compile(rf"\b({HOSTS})\b"),
+    # On PyPI, that name is not ours.
+    "a command that installs dsviz by name": re.compile(
+        r"""\binstall (-\S+ )*["']?dsviz(\[|["'`]|$)""", re.M
+    ),
     "an unfinished spot": re.compile(rf"\b({UNFINISHED})\b"),
 }
 # A notebook's output may not show where it was made either.
@@ -173,6 +211,8 @@ def test_no_file_holds_what_only_one_machine_has():
         "see /" + "home/ada/course/x.py",
         "cd /" + "work/main",
         "index-url = https://" + "pypi" + ".org/simple",
+        'run pip install "ds' + 'viz[engines]"',
+        "pip install --upgrade ds" + "viz",
         "# TO" + "DO: later",
         "pass  # FIX" + "ME",
     ],

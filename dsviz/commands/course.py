@@ -52,7 +52,9 @@ def put(folder: Path, solutions: bool = False) -> list[str]:
     parts = ("course", "labs", "solutions") if solutions else ("course", "labs")
     missing = [part for part in parts if not notebooks_of(part).is_dir()]
     if missing:
-        raise DsvizError(f"this installation lacks {listed(missing)}: install dsviz again")
+        raise DsvizError(
+            f"this installation lacks {listed(missing)}: install dsviz again from its repository"
+        )
     folder.mkdir(parents=True, exist_ok=True)
     kept = folder / LIST
     known: dict[str, str] = json.loads(kept.read_text("utf-8")) if kept.exists() else {}

@@ -80,7 +80,9 @@ def available(flag: str) -> Availability:
     try:
         module = importlib.import_module(provider.module)
     except ModuleNotFoundError as error:
-        return Availability(flag, f"this version of dsviz has no {error.name}: upgrade dsviz")
+        return Availability(
+            flag, f"this version of dsviz has no {error.name}: upgrade dsviz from its repository"
+        )
     return Availability(flag, module.available(flag) if provider.per_flag else module.available())
 
 

@@ -15,7 +15,7 @@ from dsviz.errors import DsvizError, listed
 from dsviz.history import History
 from dsviz.trace import Trace
 
-INSTALL = 'pip install "dsviz[engines]"'
+INSTALL = "python -m dsviz engines"  # prints the command that installs each missing engine
 LONGEST_MS = 60_000
 
 

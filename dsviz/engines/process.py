@@ -15,6 +15,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
+from dsviz.engines._requirements import pip_install
 from dsviz.engines.workspace import Workspace, reap, send_signal, tell
 from dsviz.errors import DsvizError
 
@@ -32,7 +33,7 @@ class Process:
     match; `user` is the number of the user it runs as (None: the
     one Python runs as); `orderly` is the signal that asks it to end. `state` is ``not started``,
     ``running``, ``paused``, ``killed`` (by `kill`), ``stopped`` (by `stop`) or ``ended`` (by
-    itself).
+    itself). `package` is the Python package that provides the executable file, if there is one.
     """
 
     def __init__(
@@ -45,6 +46,7 @@ class Process:
         user: int | None = None,
         orderly: int = signal.SIGTERM,
         telling: str = "",
+        package: str = "",
     ) -> None:
         self.name = name
         self.argv = [str(word) for word in argv]
@@ -53,6 +55,7 @@ class Process:
         self._env = env
         self._readable = readable
         self._user = user
+        self._package = package
         self._orderly = orderly
         self._telling = re.compile(telling)
         self._child: subprocess.Popen | None = None
@@ -69,9 +72,9 @@ class Process:
         if self.alive:
             return
         if not (os.path.isfile(self.argv[0]) and os.access(self.argv[0], os.X_OK)):
+            how = f" with {pip_install(self._package, reinstall=True)}" if self._package else ""
             raise DsvizError(
-                f"{self.argv[0]} is not an executable file on this machine; reinstall it with pip "
-                'install --force-reinstall "dsviz[engines]"'
+                f"{self.argv[0]} is not an executable file on this machine; reinstall it{how}"
             )
         with open(self.log_file, "ab") as log:
             child = subprocess.Popen(

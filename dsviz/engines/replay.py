@@ -189,7 +189,7 @@ class Replay(Face):
     def _unrecorded(self, verb: str, args: dict[str, Any]) -> Answer | Status:
         text = (
             f"{self.words(verb, args)}: not recorded at this point; to run it, install the real "
-            f"engine: {INSTALL}"
+            f"engine (`{INSTALL}` says how)"
         )
         return Status((), note=text) if verb == "status" else Answer(text, "unrecorded")
 

@@ -51,7 +51,9 @@ def notebooks(names: Sequence[str] = ()) -> dict[str, Path]:
         for path in (*lessons, *sorted(course.glob("deep-dives/*/*.ipynb")))
     }
     if not paths:
-        raise DsvizError("This installation has no lessons. Install dsviz again.")
+        raise DsvizError(
+            "This installation has no lessons. Install dsviz again from its repository."
+        )
     chosen = set() if names else set(paths)
     for name in names:
         word = name.removesuffix(".ipynb").removeprefix("course/").lower()

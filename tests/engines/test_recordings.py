@@ -215,7 +215,7 @@ def test_a_missing_wheel_is_one_sentence_and_false(monkeypatch, flag, module, pa
     found = engines.available(flag)
     assert not found
     assert package in found.problem
-    assert 'pip install "dsviz[engines]"' in found.problem
+    assert f'pip install "{package}' in found.problem
     assert "\n" not in repr(found)
 
 

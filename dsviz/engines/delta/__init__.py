@@ -8,8 +8,8 @@
     lake.read(version=0)
     lake.stop()
 
-The engine is the wheel ``deltalake`` (delta-rs), apart because of its size:
-``pip install "dsviz[lake]"``. Times are milliseconds (ms).
+The engine is the wheel ``deltalake`` (delta-rs), apart because of its size: it is in the
+``lake`` extra. Times are milliseconds (ms).
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from collections.abc import Callable
 from importlib import metadata
 from typing import Any
 
+from dsviz.engines._requirements import pip_install
 from dsviz.engines.answers import Answer
 from dsviz.engines.delta.verbs import DeltaVerbs
 from dsviz.engines.face import Face
@@ -30,7 +31,7 @@ from dsviz.trace import Trace
 
 __all__ = ["Lake", "available"]
 
-INSTALL = 'pip install "dsviz[lake]"'
+INSTALL = pip_install("deltalake")
 
 
 def available() -> str | None:

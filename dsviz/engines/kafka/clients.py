@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from dsviz.engines.face import INSTALL
+from dsviz.engines._requirements import pip_install
 from dsviz.engines.haproxy.client import quantile
 from dsviz.engines.ports import HOST
 
@@ -51,7 +51,7 @@ def client_problem() -> str | None:
         import psutil  # noqa: F401
     except ImportError as error:
         package = (error.name or "").replace("_", "-")
-        return f"the package {package} is not installed: run {INSTALL}"
+        return f"the package {package} is not installed: run {pip_install(package)}"
     return None
 
 

@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any
 
 from dsviz import old_names
-from dsviz.engines.face import INSTALL
+from dsviz.engines._requirements import pip_install
 from dsviz.engines.kafka.brokers import try_out
 from dsviz.engines.kafka.jars import ARCHIVE, LIST, Jar, jars
 from dsviz.engines.kafka.java import java_problem
@@ -156,7 +156,8 @@ def _jgo() -> Any:
     try:
         import jgo.maven
     except ImportError:
-        raise DsvizError(f"jgo, which fetches Kafka, is not installed: run {INSTALL}") from None
+        command = pip_install("jgo")
+        raise DsvizError(f"jgo, which fetches Kafka, is not installed: run {command}") from None
     return jgo.maven
 
 

@@ -6,10 +6,15 @@ under "Text Files" in Anki's manual and needs Anki 2.1.54 or newer.
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
+from contextlib import closing
 from hashlib import sha256
 from html import escape
+from itertools import count
 from pathlib import Path
+from tempfile import TemporaryDirectory
+from zipfile import ZipFile
 
 from dsviz.content import lessons
 from dsviz.errors import DsvizError
@@ -57,6 +62,8 @@ def note(one: Asked) -> str:
 
 def _write_package(path: Path, cards: Sequence[Asked]) -> None:
     try:
+        import sqlite3  # Some builds of Python for the browser lack it.
+
         import genanki  # The web edition does not include it.
     except ImportError:
         raise DsvizError(
@@ -75,8 +82,17 @@ def _write_package(path: Path, cards: Sequence[Asked]) -> None:
         decks[_deck(one)].add_note(
             genanki.Note(model, _fields(one), tags=_tags(one), guid=_guid(one), due=position)
         )
-    with path.open("wb") as file:
-        genanki.Package(list(decks.values())).write_to_file(file)
+    # genanki's own `write_to_file` never deletes the temporary database that it creates.
+    with TemporaryDirectory() as folder:
+        database = Path(folder, "collection.anki2")
+        with closing(sqlite3.connect(database)) as connection:
+            now = time.time()
+            ids = count(int(now * 1000))
+            genanki.Package(list(decks.values())).write_to_db(connection.cursor(), now, ids)
+            connection.commit()
+        with ZipFile(path, "w") as package:
+            package.write(database, database.name)
+            package.writestr("media", "{}")
 
 
 def _guid(one: Asked) -> str:

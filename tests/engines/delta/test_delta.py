@@ -65,7 +65,7 @@ def test_without_the_extra_the_same_cells_run_on_the_recording(monkeypatch, caps
         "find_spec",
         lambda name, *args: None if name == "deltalake" else find(name, *args),
     )
-    with pytest.raises(DsvizError, match=r'run pip install "dsviz\[lake\]"'):
+    with pytest.raises(DsvizError, match=r'run pip install "deltalake=='):
         Lake()
     lake = Lake.open("delta-versions")
     assert "recorded from Delta Lake 1." in capsys.readouterr().out

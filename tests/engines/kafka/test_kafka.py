@@ -451,7 +451,7 @@ def test_without_the_client_the_sentence_names_it(monkeypatch):
     monkeypatch.setattr(importlib.util, "find_spec", lambda n, *a: find(n, *a))
     monkeypatch.setitem(sys.modules, "confluent_kafka", None)
     assert kafka.client_problem() == (
-        'the package confluent-kafka is not installed: run pip install "dsviz[engines]"'
+        'the package confluent-kafka is not installed: run pip install "confluent-kafka~=2.16"'
     )
 
 
