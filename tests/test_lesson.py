@@ -360,7 +360,7 @@ def test_the_map_has_twenty_concepts_in_three_parts():
     found = content.concepts()
     assert [one.number for one in found] == [f"{n:02}" for n in range(1, 21)]
     whole = graph()
-    assert sum(hard for _, _, hard in whole.edges(data="hard")) == 31
+    assert sum(hard for _, _, hard in whole.edges(data="hard")) == 32
     placed = places(whole)
     assert len(set(placed.values())) == 20
     assert [placed[one.number][0] for one in found] == [0] * 11 + [1] * 6 + [2] * 3

@@ -1,5 +1,7 @@
 """What the start page asks its reader to try, and what it says will happen."""
 
+import re
+
 import pytest
 from lesson_code_support import cells_of, lesson_code
 
@@ -31,6 +33,47 @@ def test_the_lessons_are_listed_in_their_parts_and_in_numerical_order():
     names = dict.fromkeys(name for one in concepts() for name in (one.part, one.line))
     places = [text.index(name) for name in names]
     assert places == sorted(places)
+
+
+def before_this_lesson(text):
+    """Return the numbers of the required lessons, and of those that are only recommended."""
+    (line,) = re.findall(r"\*\*Before this lesson:\*\* (.*)", text)
+    first = "" if line.startswith("nothing") else line.partition(". ")[0]
+    required, named = (set(re.findall(r"\[(\d\d) ", part)) for part in (first, line))
+    return required, named - required
+
+
+@pytest.mark.parametrize("lesson", concepts(), ids=lambda lesson: lesson.slug)
+def test_the_map_agrees_with_the_header_of_a_lesson(lesson):
+    required, recommended = before_this_lesson(cells_of(lesson.slug)["hook"])
+    assert set(lesson.after) == required
+    assert set(lesson.helped_by) >= recommended
+
+
+def test_required_and_recommended_lessons_are_told_apart():
+    header = (
+        "**Before this lesson:** [03 A](03.ipynb) and [07 B](07.ipynb). [09 C](09.ipynb) helps."
+    )
+    assert before_this_lesson(header) == ({"03", "07"}, {"09"})
+
+
+def skipped_prerequisites(path):
+    """Return the lessons that a path needs before it has included them."""
+    after = {lesson.number: set(lesson.after) for lesson in concepts()}
+    taken = re.findall(r"\b\d\d\b", path)
+    return set().union(*(after[one] - set(taken[:place]) for place, one in enumerate(taken)))
+
+
+def test_each_reading_path_contains_its_prerequisites():
+    section = cells_of("00-start-here")["shortcuts"].partition("### If you are short of time")[2]
+    paths = re.findall(r"(?m)^- .+", section)
+    assert len(paths) >= 4
+    assert {path: skipped_prerequisites(path) for path in paths} == {path: set() for path in paths}
+
+
+def test_a_skipped_prerequisite_is_found():
+    assert skipped_prerequisites("take lessons 03, 04, 05, 08, 11, 12 and 20") == {"06", "07"}
+    assert skipped_prerequisites("take lessons 04 and 03") == {"03"}
 
 
 def test_glossary_entries_are_full_sentences():

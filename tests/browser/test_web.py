@@ -468,7 +468,10 @@ def test_the_leader_is_crashed_without_python_which_later_takes_over(read, site)
 def test_the_front_page_has_linked_paths_and_its_map_opens_lessons(read, site):
     page = read("04-quorum")
     page.goto(site)
-    for path, lesson in (("interview in two weeks", "04 Quorum"), ("evening on Kafka", "17 Exac")):
+    for path, lesson in (
+        ("interview in two weeks", "04 Quorum"),
+        ("working with Kafka", "17 Exac"),
+    ):
         card = page.locator(".cards > div", has_text=path)
         assert card.get_by_role("link", name=lesson).get_attribute("href").startswith("course/")
     assert page.locator("#cell-paths tbody tr").count() == 12

@@ -47,9 +47,8 @@ def stated_prerequisites(text: str) -> list[str]:
 
 
 def prerequisites(slug: str) -> set[str]:
-    """Combine the map with the lesson's own line, because each names some that the other omits."""
-    mapped = {other for other, lesson in LESSONS.items() if lesson.number in LESSONS[slug].after}
-    return mapped | set(stated_prerequisites(prose(ROOT / "course" / f"{slug}.ipynb")))
+    """Return the required and the recommended lessons, since a class should have had both."""
+    return set(stated_prerequisites(prose(ROOT / "course" / f"{slug}.ipynb")))
 
 
 def syllabus(title: str) -> list[dict[str, str]]:
