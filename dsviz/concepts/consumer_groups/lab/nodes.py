@@ -32,6 +32,7 @@ class Partner(Node):
         self.generation = 0
         self.positions: dict[int, int] = {}
         self.former: dict[int, int] = {}  # what it has had, and where it was
+        self._revoking: set[tuple[int, tuple[int, ...]]] = set()  # (generation, partitions)
         if self.starts < NEVER:
             self.set_timer("begin", max(0.0, self.starts - self.now))
 
@@ -66,11 +67,16 @@ class Partner(Node):
             self.positions = {p: self.positions.get(p, o) for p, o in msg.offsets.items()}
 
     def on_revoke(self, msg: Message) -> None:
-        if msg.generation == self.generation:
-            asked = {"generation": msg.generation, "partitions": tuple(msg.partitions)}
-            self.set_timer("give_back", self.gives_back, **asked)
+        generation, partitions = msg.generation, tuple(msg.partitions)
+        # A repeated request must not restart the timer, or fast retries would postpone the reply.
+        if generation == self.generation and (generation, partitions) not in self._revoking:
+            self._revoking.add((generation, partitions))
+            self.set_timer(
+                "give_back", self.gives_back, generation=generation, partitions=partitions
+            )
 
     def on_timer_give_back(self, generation: int, partitions: tuple[int, ...]) -> None:
+        self._revoking.discard((generation, partitions))
         if generation != self.generation:
             return
         given = {p: self.positions.pop(p) + 5 for p in partitions if p in self.positions}
@@ -95,6 +101,7 @@ class Partner(Node):
         self.cancel_timer("heartbeat")
         self.cancel_timer("commit")
         self.cancel_timer("give_back")
+        self._revoking.clear()
         self.reply(msg, "ok")
 
     def on_come(self, msg: Message) -> None:
