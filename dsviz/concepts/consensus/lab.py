@@ -112,6 +112,15 @@ def reelected(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(scenario, nodes={"cv": late, **scenario.nodes, "cx": old})
 
 
+def _reelected_without_restart(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return figure 8 with three old writes and a late one, which are each sent once, to s1."""
+    scenario = figure8(classes, seed, over)
+    times = {"x1": 105, "x2": 105, "x3": 105, "v": 870}
+    writes = tuple(Op("write", "log", value, "s1", at) for value, at in times.items())
+    client = OpenLoop(operations=writes, timeout=scenario.duration)
+    return replace(scenario, nodes={**scenario.nodes, "cx": client})
+
+
 # Properties ---------------------------------------------------------------------------------------
 
 
@@ -400,6 +409,23 @@ STALE = Situation(
     ],
     setting=REELECTED,
 )
+_LEADS_AGAIN = Situation(
+    "a leader is reelected after its log was overwritten, without a restart",
+    "What does this leader still remember from its earlier terms, and is that still true?",
+    lambda at: [
+        Partition(("s1",), ("s2", "s3"), at, 145),  # only s1 has x1 to x3
+        Cut("s2", "s3", at + 103, 40),  # only s2 has y
+        Crash("s2", at + 135),  # s1 is reelected, and s3 confirms three entries
+        Partition(("s1",), ("s2", "s3"), at + 340, 240),
+        Restart("s2", at + 341),  # s2 is reelected and overwrites them
+        Crash("s3", at + 660),
+        Crash("s2", at + 660),
+        Restart("s2", at + 662),  # s1 is elected a third time
+        Delay(25, "s2", "s1", at + 740, 60),  # a reply that does not cover v arrives after v
+    ],
+    setting=replace(FIGURE8, cluster=_reelected_without_restart),
+)
+_OVERWRITES = (ERASED, STALE, _LEADS_AGAIN)
 ADVERSARY = Adversary(
     SERVERS,
     (
@@ -431,12 +457,12 @@ STEPS = (
     situations(VOTES, "one leads", 0, *ELECTIONS, step="voter", label="leader election"),
     situations(COPIES, "one log", 0, *LOGS, step="replica", label="log replication"),
     situations(RUNS, "nothing old", 0, *READS, step="server", label="linearizable reads"),
-    situations(FIGURE8, "nothing erased", 0, ERASED, STALE, step="server", label="commit rule"),
+    situations(FIGURE8, "nothing erased", 0, *_OVERWRITES, step="server", label="commit rule"),
 )
 ELECTS = situations(CHOOSES, "one leader a term", 1, *ELECTIONS, label="leader election")
 KEEPS = situations(RUNS, "what is reported stays", 2, *LOGS, AIMED, label="log replication")
 READS_NEW = situations(RUNS, "reads are new", 1, *READS, label="linearizable reads")
-COMMITS = situations(FIGURE8, "committed is committed", 1, ERASED, STALE, label="commit rule")
+COMMITS = situations(FIGURE8, "committed is committed", 1, *_OVERWRITES, label="commit rule")
 
 LAB = lab(
     "11-consensus",

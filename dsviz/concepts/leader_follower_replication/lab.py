@@ -321,6 +321,18 @@ AGREES = situations(
         setting=replace(RUNS, cluster=reelected),
     ),
     AIMED,
+    Situation(
+        "a leader is reelected after its log was overwritten",
+        "What does it still remember from its earlier epoch, and is that still true?",
+        lambda at: [
+            Partition(("a",), ("b", "c"), 100, 95),  # only a has x1 to x3
+            Partition(("c",), ("a", "b"), 100, 215),  # b confirms them, and y will replace them
+            Cut("c", "b", 315, 100),
+            Cut("a", "b", 415, 100),
+            Delay(40, "c", "a", 415, 60),  # a reply that does not cover v arrives after v
+        ],
+        setting=replace(RUNS, cluster=reelected),
+    ),
 )  # fmt: skip
 STORM = Schedule(
     ("Crash", "Partition", "Cut", "Delay", "Duplicate", "Reorder"),

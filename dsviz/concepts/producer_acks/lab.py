@@ -384,6 +384,17 @@ KNOWS = (
         ],
     ),
 )
+_LEADS_AGAIN = Situation(
+    "a leader is reelected after its log was truncated",
+    "The followers' logs have changed too. What do you still remember from your earlier epoch?",
+    lambda at: [
+        Partition(("b1", "b3"), ("b2", "ctl", "watch"), at, 200),  # b3 gets records that b2 lacks
+        Cut("p", "b2", at, 450),  # b2 leads, and its log stays short
+        Cut("b3", "b2", at + 200, 40),  # b1 rejoins first, so it is the next leader
+        Cut("b2", "watch", at + 280, 250),
+        Cut("b3", "b1", at + 280, 250),
+    ],
+)
 WISHES = ("alter_isr", "role", "restarted", "fetch", "stored")
 #: It starts from runs in which the list shrinks and grows, so that faults hit those changes.
 #: Brokers only crash, because a power loss at the wrong broker loses records in any design.
@@ -470,7 +481,7 @@ KEPT = situations(
     label="acknowledged records survive",
 )
 ONCE = situations(RUNS, "once, or not at all", 1, *KNOWS, label="no duplicates or false failures")
-SAFE = situations(RUNS, "a safe replica leads", 1, *ELECTS, AIMED)
+SAFE = situations(RUNS, "a safe replica leads", 1, *ELECTS, AIMED, _LEADS_AGAIN)
 
 LAB = lab(
     "12-producer-acks",

@@ -273,6 +273,16 @@ REELECTED = Situation(
         Crash("b2", at + 210),
     ],
 )
+_TRUNCATED = Situation(
+    "the old leader leads again, and a follower's fetches are lost",
+    "Both logs have been truncated since it last led. What has this follower confirmed since?",
+    lambda at: [
+        Partition(("b1", "b3"), ("b2", "ctl"), at, 130),  # b3 gets records that b2 lacks
+        Partition(("p1", "p2"), ("b2",), at, 220),  # b2 leads, and its log stays short
+        Crash("b2", at + 220),
+        Cut("b3", "b1", at + 220, 130),
+    ],
+)
 COPYING = ("fetch", "records", "role", "alter_isr")
 MOVES = (Lose(), Late(COPYING, (40, 130)), Repeat(COPYING), Kill((5, 110)), Freeze((90,)))
 #: Epochs change in these starts, so that a late message meets a new one.
@@ -335,6 +345,7 @@ SAFE = situations(
     STALE,
     REELECTED,
     AIMED,
+    _TRUNCATED,
     label="acknowledged records survive",
 )
 STARTS = situations(RUNS, "it starts again", 2, *STARTING, label="recovery from disk")
@@ -348,7 +359,14 @@ LAB = lab(
             LEADS, "it leads", 0, *LEADING, *LEADING_ALONE, STALE, step="leader", label="the leader"
         ),
         situations(
-            FOLLOWS, "it follows", 0, *FOLLOWING, REELECTED, step="follower", label="the follower"
+            FOLLOWS,
+            "it follows",
+            0,
+            *FOLLOWING,
+            REELECTED,
+            _TRUNCATED,
+            step="follower",
+            label="the follower",
         ),
         situations(RUNS, "it restarts", 0, *STARTING, step="broker", label="recovery"),
         SAFE,
