@@ -412,6 +412,12 @@ MAILS = (
         lambda at: [Delay(35, "store", "m", at, 60)],
     ),
 )
+_LATE_CONFIRMATION = Situation(
+    "a late confirmation arrives while the next email is lost",
+    "This confirmation answers a retry of an earlier email. Which number does it confirm?",
+    lambda at, later: [Delay(35, "post", "m", at, 60), Cut("m", "post", at + later, 40)],
+    after=(30, 45),
+)
 STORM = Schedule(
     ("Crash", "Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
     (1, 3),
@@ -438,7 +444,13 @@ MONEY = situations(
     RUNS, "the money is right", 3, *DECIDES, Attack(AT_HANDLERS), label="balances are correct"
 )
 ONCE = situations(
-    RUNS, "one mail for each event", 1, *MAILS, Attack(AT_MAILER), label="one email per event"
+    RUNS,
+    "one mail for each event",
+    1,
+    *MAILS,
+    Attack(AT_MAILER),
+    _LATE_CONFIRMATION,
+    label="one email per event",
 )
 
 LAB = lab(

@@ -353,6 +353,18 @@ ONE = situations(
             Partition(("s1",), (*MONITORS, "storage"), at, 200),
         ],
     ),
+    Situation(
+        "a vote from an earlier epoch arrives late",
+        "The server has started a new epoch since it asked for this vote. Does it still count?",
+        lambda at: [
+            Crash("s2", 0),
+            Cut("s1", "m2", 0, 8),
+            Cut("s1", "m3", 0, 100),
+            Delay(20, "m1", "s1", 0, 8),  # m1 votes in epoch 1, and m2 in epoch 2
+            Crash("s1", 8),
+            Restart("s1", 10),
+        ],
+    ),
 )
 AGAIN = situations(
     RUNS,

@@ -327,6 +327,16 @@ FORGETS = Situation(
         Restart("b", at + 192),
     ],
 )
+_LATE_PROMISE = Situation(
+    "a promise from an earlier election arrives late",
+    "Another leader has acknowledged writes since this reply was sent. Which epoch is it for?",
+    lambda at: [
+        Delay(at + 150, "b", "a", 0, 15),  # arrives when a is a candidate again
+        Partition(("a",), ("b", "c"), 15, at - 15),  # b is elected, and a misses its writes
+        Cut("c", "a", 0, at + 180),
+        Crash("b", at),
+    ],
+)
 FAILOVER = Situation(
     "the leader crashes and restarts", "", lambda at: [Crash("a", at), Restart("a", at + 170)]
 )
@@ -364,6 +374,7 @@ SAFE = situations(
     *KEPT,
     STALE,
     FORGETS,
+    _LATE_PROMISE,
     label="acknowledged writes survive",
 )
 FRESH = situations(RUNS, "reads are new", 2, *COPIES[1:], *READS, AIMED, label="reads are fresh")
@@ -382,6 +393,7 @@ LAB = lab(
             STALE,
             FORGETS,
             *READS,
+            _LATE_PROMISE,
             step="server",
             label="failover",
         ),

@@ -147,6 +147,11 @@ MONEY = (
         ],
     ),
 )
+_LATE_REPLY = Situation(
+    "the payment provider responds late, and newer requests are lost",
+    "You sent the earlier requests more than once. Which order is each response about?",
+    lambda at: [Delay(70, "psp", "cashier", at, 100), Cut("cashier", "psp", at + 75, 100)],
+)
 MAILS = (
     Situation("no faults", "Which event says how this order ended?"),
     Situation(
@@ -214,6 +219,7 @@ CARDS = situations(
     2,
     *MONEY,
     aimed(("cashier",), 7),
+    _LATE_REPLY,
     label="only confirmed orders pay",
 )
 POST = situations(RUNS, "one mail for each order", 1, *MAILS, aimed(("mailer",), 4))
@@ -225,7 +231,14 @@ LAB = lab(
     checks=(
         situations(SELLS, "it sells", 0, *HALL[:-1], step="desk", label="the command handler"),
         situations(
-            CHARGES, "it charges", 0, *MONEY, HALL[-1], step="cashier", label="the process manager"
+            CHARGES,
+            "it charges",
+            0,
+            *MONEY,
+            HALL[-1],
+            _LATE_REPLY,
+            step="cashier",
+            label="the process manager",
         ),
         situations(RUNS, "it tells", 0, *MAILS, step="mailer", label="the mailer"),
         SEATS,

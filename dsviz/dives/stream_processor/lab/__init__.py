@@ -31,7 +31,7 @@ from dsviz.grading.kit.game_day import game_day
 from dsviz.grading.kit.promises import saves_before_sending
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
-from dsviz.sim.faults import Crash, Cut, Delay, DiskStall, Fault, PowerLoss, Restart
+from dsviz.sim.faults import Crash, Cut, Delay, DiskStall, Duplicate, Fault, PowerLoss, Restart
 from dsviz.sim.latency import Constant
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
@@ -185,6 +185,23 @@ INTERRUPTED = Situation(
     ],
     after=(5.5, 6.5),
 )
+_LATE_WRITTEN = Situation(
+    "a late confirmation arrives while the next write is lost",
+    "You are waiting for a newer transaction. Which one does this reply confirm?",
+    lambda at: [Delay(130, "out", "w2", at, 70), Cut("w2", "out", at + 70, 150)],
+)
+_LEFTOVERS = (
+    Situation(
+        "a late confirmation arrives while the next commit is lost",
+        "You sent the earlier commit more than once. Which transaction does each reply confirm?",
+        lambda at: [Delay(70, "out", "ctl", at, 70), Cut("ctl", "out", at + 70, 100)],
+    ),
+    Situation(
+        "a part is duplicated, and the next one is delayed",
+        "The copy arrives when its checkpoint is complete. Does it count for the next one?",
+        lambda at: [Duplicate(1.0, "w2", "ctl", at, 70), Delay(10, "w2", "ctl", at, 150)],
+    ),
+)
 STORM = Schedule(
     ("Crash", "PowerLoss", "Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
     count=(1, 3),
@@ -202,7 +219,14 @@ RESTORE, COMMIT = "workers restore their state", "complete checkpoints are commi
 RECOVERY, WASTE = "the manager recovers", "no unnecessary work"
 STEPS = (
     situations(
-        STEADY, "workers go back", 0, *COUNTS, step="worker", needs=("Worker",), label=RESTORE
+        STEADY,
+        "workers go back",
+        0,
+        *COUNTS,
+        _LATE_WRITTEN,
+        step="worker",
+        needs=("Worker",),
+        label=RESTORE,
     ),
     situations(
         STEADY,
@@ -211,14 +235,17 @@ STEPS = (
         CALM,
         *DECIDES,
         *COUNTS[1:],
+        *_LEFTOVERS,
         step="manager",
         label=COMMIT,
     ),
     situations(CALMLY, "nothing in vain", 0, IDLE, step="manager", label=WASTE),
     situations(RUNS, "it survives the night", 0, *NIGHT, INTERRUPTED, step="night", label=RECOVERY),
 )
-COUNTED = situations(RUNS, "workers go back", 1, *COUNTS, label=RESTORE)
-DECIDED = situations(RUNS, "a checkpoint counts for all", 2, *DECIDES, AIMED, label=COMMIT)
+COUNTED = situations(RUNS, "workers go back", 1, *COUNTS, _LATE_WRITTEN, label=RESTORE)
+DECIDED = situations(
+    RUNS, "a checkpoint counts for all", 2, *DECIDES, AIMED, *_LEFTOVERS, label=COMMIT
+)
 SURVIVES = situations(RUNS, "it survives the night", 1, *NIGHT, INTERRUPTED, label=RECOVERY)
 # Unnecessary work is safe, so it costs only this point.
 VAIN = situations(CALMLY, "nothing in vain", 1, IDLE, label=WASTE)
