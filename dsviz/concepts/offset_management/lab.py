@@ -21,7 +21,7 @@ from dsviz.grading.kit.deeds import sent
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.old_names import moved_from
-from dsviz.sim.faults import Crash, Delay, Pause, Restart
+from dsviz.sim.faults import Crash, Cut, Delay, Pause, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
@@ -342,6 +342,16 @@ SHARES = (
         setting=MOVING,
     ),
 )
+_REASSIGNED = Situation(
+    "a busy consumer pauses, and gets the partition back without a revoke",
+    "Another consumer has made progress since. Do you discard the state of the earlier epoch?",
+    lambda at: [
+        Cut("log", "c2", at, 100),  # builds a backlog, so records are waiting when c2 pauses
+        Pause("c2", at + 117, 170),
+        Crash("c1", at + 232),
+    ],
+    setting=replace(RUNS, spread=1),
+)
 FROM_ZERO = Situation(
     "the log starts at offset 0",
     "Do you distinguish offset 0 from None?",
@@ -380,7 +390,9 @@ STORM = Schedule(
 )
 
 COUNTED = situations(ALONE, "the number is true", 2, *COUNTS, label="commits are safe")
-SHARED = situations(RUNS, "the log changes hands", 2, *SHARES, AIMED, label="handovers are safe")
+SHARED = situations(
+    RUNS, "the log changes hands", 2, *SHARES, AIMED, _REASSIGNED, label="handovers are safe"
+)
 FOUND = situations(RUNS, "a lost offset", 1, GONE, FROM_ZERO, label="a missing offset is handled")
 
 LAB = lab(
@@ -398,6 +410,7 @@ LAB = lab(
             *SHARES,
             GONE,
             FROM_ZERO,
+            _REASSIGNED,
             step="consumer",
             label="the partition is handed over",
         ),
