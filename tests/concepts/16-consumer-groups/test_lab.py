@@ -120,9 +120,14 @@ def test_a_storm_has_fourteen_members_and_many_generations(solution):
     assert len(generations) >= 10
 
 
+def tables_solution():
+    """Return the code of the correct answer that the next two tests modify."""
+    return dict(next(one for one in answers("right", LAB.slug) if one.name == "tables").code())
+
+
 @pytest.mark.parametrize("fields", [{"generation": 1}, {"generation": "1", "offsets": {}}])
 def test_a_message_without_its_fields_is_named(fields):
-    code = dict(answers("right", LAB.slug)[0].code())
+    code = tables_solution()
     body = ", ".join(f"{name}={value!r}" for name, value in fields.items())
     code["coordinator"] = code["coordinator"].replace(
         "generation=self.generation, offsets=begin", body
@@ -135,7 +140,7 @@ def test_a_message_without_its_fields_is_named(fields):
 
 def test_a_coordinator_that_gives_nothing_gets_nothing():
     """Nobody is robbed where nobody owns anything: every check asks that partitions go on."""
-    code = dict(answers("right", LAB.slug)[0].code())
+    code = tables_solution()
     code["coordinator"] = code["coordinator"].replace("        self.deal()\n", "", 1)
     classes = executed(compiled(code))
     lab = dataclasses.replace(LAB, hints=(), hidden_seeds=(1,), visible_seeds=(1,))
