@@ -404,6 +404,12 @@ STRAGGLERS = (
         after=(110, 160),
         setting=SHUTTLING,
     ),
+    Situation(
+        "a request from the first move is answered after the last one",
+        "No move is under way. If the mover acts on this report, what would end the freeze?",
+        lambda at: [Delay(340, "mv", "s1", at - 20, 10), Cut("mv", "map", at + 320, 50)],
+        setting=SHUTTLING,
+    ),
 )
 STORM = Schedule(
     ("Crash", "PowerLoss", "Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),

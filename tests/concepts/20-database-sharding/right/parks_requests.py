@@ -66,7 +66,7 @@ class Mover(Node):
     """Looks often while there is something to move, and now and then when there is not."""
 
     def on_start(self):
-        self.pause = 10
+        self.pause, self.move = 10, None
         self.on_timer_look()
 
     def on_order(self, msg):
@@ -80,13 +80,13 @@ class Mover(Node):
     def on_map(self, msg):
         self.pause = 50
         if msg.wanted != msg.owner:
-            self.pause = 10
+            self.pause, self.move = 10, (msg.epoch, msg.wanted)
             self.send(msg.owner, "copy", to=msg.wanted)
 
     def on_copied(self, msg):
         if msg.frozen and not msg.left:
             self.send("map", "assign", owner=msg.to, epoch=msg.epoch + 1)
-        if not msg.frozen:
+        if not msg.frozen and (msg.epoch, msg.to) == self.move:
             self.send(msg.src, "freeze", to=msg.to)
 
 
