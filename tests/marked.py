@@ -17,10 +17,10 @@ from labtools import ROOT, Answer
 from dsviz.grading.blame import Blame, in_this_process
 from dsviz.grading.dependencies import essence
 from dsviz.grading.feedback import Reporter
-from dsviz.grading.grade import grade, mark_questions
-from dsviz.grading.lab import Lab, Result, lab_named
+from dsviz.grading.grade import mark_questions
+from dsviz.grading.lab import Check, Classes, Lab, Mark, Result, lab_named
 from dsviz.grading.outline import Outline
-from dsviz.grading.run import Runs, run_check
+from dsviz.grading.run import Runs, played, run_check
 from dsviz.grading.scoring import scored
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission, read_submission
@@ -30,7 +30,7 @@ FEW = 8  # hidden seeds: directed situations refuse a wrong answer at each of th
 
 
 @lru_cache(maxsize=3)
-def _results(slug: str) -> dict[Path | None, Result]:
+def _results(slug: str) -> dict[tuple[Path, bool], Result]:
     """A lab's tests run together. The traces of earlier labs would only slow down the collector."""
     return {}
 
@@ -43,12 +43,16 @@ def submitted(answer: Answer) -> Submission:
     return Submission(lab, answer.cells)
 
 
-def result(answer: Answer) -> Result:
-    """Return what an answer is worth."""
+def result(answer: Answer, brief: bool = False) -> Result:
+    """Return what an answer is worth.
+
+    If `brief`, only the first failure is shrunk and explained, and finished steps get no credit.
+    Neither affects which checks fail, or whether the answer passes the lab.
+    """
     results = _results(answer.lab.slug)
-    if answer.path not in results:
-        results[answer.path] = _marked(submitted(answer))
-    return results[answer.path]
+    if (answer.path, brief) not in results:
+        results[answer.path, brief] = _marked(submitted(answer), brief)
+    return results[answer.path, brief]
 
 
 @cache
@@ -59,14 +63,6 @@ def _master(slug: str) -> Submission:
 def solution(lab: Lab) -> Submission:
     """Return a lab's master."""
     return _master(lab.slug)
-
-
-def result_of_solution(lab: Lab) -> Result:
-    """Return what the master is worth, with each node in a process of its own."""
-    results = _results(lab.slug)
-    if None not in results:
-        results[None] = grade(solution(lab))
-    return results[None]
 
 
 def blamed(cause: str) -> list[str]:
@@ -101,7 +97,17 @@ class SharingBlame(Blame):
         return runs if _essence(swap.code) == _essence(code) else super().runs_of(swap)
 
 
-def _marked(submission: Submission) -> Result:
+def _unexplained(lab: Lab, check: Check, classes: Classes, runs: Runs) -> Mark:
+    """Like `run_check`, but with the first failing run as it was found."""
+    for planned in lab.cases(check, classes, hidden=True):
+        trace, verdict, case = played(check, planned, runs)
+        if not verdict.ok:
+            failed = check.failed(f"{case}: {verdict.sentence}", case, trace, verdict)
+            return dataclasses.replace(failed, breach=lab.is_breach(check, verdict))
+    return Mark(check.name, check.points, check.points, "passed.", holds=True)
+
+
+def _marked(submission: Submission, brief: bool = False) -> Result:
     lab, runs, code = submission.lab, Runs(), submission.code()
     classes = executed(compiled(code))
     reporter = Reporter(code, SharingBlame(submission))
@@ -113,6 +119,11 @@ def _marked(submission: Submission) -> Result:
             lab, check, classes, True, lambda: 0.0, runs=runs, author=reporter, explain=explain
         )
 
-    marks = [run(check) for check in lab.checks if check.points]
+    marks: list[Mark] = []
+    for check in (check for check in lab.checks if check.points):
+        explained = brief and any(mark.report for mark in marks)
+        marks.append(_unexplained(lab, check, classes, runs) if explained else run(check))
     answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
-    return scored(lab, marks, answered, lambda check: run(check, explain=False))
+    if brief:
+        return scored(lab, marks, answered, lambda step: step.failed("not run."))
+    return scored(lab, marks, answered, lambda step: run(step, explain=False))

@@ -25,7 +25,7 @@ if __name__ == "__main__":
     sys.path.insert(0, str(Path(__file__).parent))
 
 from labtools import CONCEPTS, answers
-from marked import result, result_of_solution, solution
+from marked import result, solution
 
 from dsviz.grading.lab import Case, Check, Classes, Lab, Result, all_labs
 from dsviz.grading.run import Runner, Runs, Stopped, identity, judged, one_by_one
@@ -50,11 +50,10 @@ def paid(lab: Lab) -> list[Check]:
 
 
 def lines(lab: Lab) -> Iterator[Line]:
-    """Yield a line for every answer to a lab."""
-    yield _line(lab, "solution", "solution", result_of_solution(lab))
+    """Yield a line for every answer to a lab, apart from its solution."""
     for kind in KINDS:
         for answer in answers(kind, lab.slug):
-            yield _line(lab, kind, answer.name, result(answer))
+            yield _line(lab, kind, answer.name, result(answer, brief=kind == "wrong"))
 
 
 def _line(lab: Lab, kind: str, name: str, found: Result) -> Line:

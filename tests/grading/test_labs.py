@@ -11,7 +11,7 @@ import re
 
 import pytest
 from labtools import ROOT, answers, notebook, written
-from marked import result, result_of_solution, submitted
+from marked import result, solution, submitted
 
 from dsviz.authoring.lesson_files import read
 from dsviz.authoring.lint import everything_is_written
@@ -26,9 +26,10 @@ CATEGORIES = {"safety", "liveness", "quiescence", "efficiency", "crash"}
 every_lab = pytest.mark.parametrize("lab", LABS.values(), ids=list(LABS))
 
 
-def every(kind: str):
-    """Parametrize over the answers of this kind."""
-    return pytest.mark.parametrize("answer", answers(kind), ids=lambda a: f"{a.lab.slug}-{a.name}")
+def every(kind: str, part: slice = slice(None)):
+    """Parametrize over this part of each lab's answers of this kind."""
+    chosen = [answer for slug in LABS for answer in answers(kind, slug)[part]]
+    return pytest.mark.parametrize("answer", chosen, ids=lambda a: f"{a.lab.slug}-{a.name}")
 
 
 def unsolved(lab: Lab):
@@ -47,7 +48,7 @@ def told(result: Result) -> str:
 
 @every_lab
 def test_the_solution_gets_every_point(lab):
-    found = result_of_solution(lab)
+    found = grade(solution(lab))
     assert (found.points, found.max) == (10, 10), told(found)
 
 
@@ -67,9 +68,7 @@ def test_the_unsolved_lab_gets_nothing_and_is_told_what_is_missing(lab):
         assert what in given.sentence, given.sentence
 
 
-@every("wrong")
-def test_a_wrong_answer_fails_and_is_told_why(answer):
-    found = result(answer)
+def fails_and_is_told_why(answer, found):
     assert found.points <= 6, told(found)  # 7 of 10 pass
     failed = [given for given in found.marks if not given.ok]
     message = answer.about["message"]
@@ -78,6 +77,16 @@ def test_a_wrong_answer_fails_and_is_told_why(answer):
     for given in failed:
         assert given.sentence.startswith("seed "), given.sentence
         assert " ms" in given.sentence
+
+
+@every("wrong", slice(1))
+def test_the_first_wrong_answer_fails_and_is_told_why(answer):
+    fails_and_is_told_why(answer, result(answer, brief=True))
+
+
+@every("wrong", slice(1, None))
+def test_another_wrong_answer_fails_and_is_told_why(answer):
+    fails_and_is_told_why(answer, result(answer, brief=True))
 
 
 @every("stronger")
@@ -109,6 +118,8 @@ def test_processes_of_their_own_change_no_mark_and_no_hint(lab, tmp_path):
 def test_processes_of_their_own_change_no_mark_whatever_the_answer(lab, kind, tmp_path):
     for answer in answers(kind, lab.slug):
         is_marked_alike(answer, tmp_path)
+        if kind == "wrong":
+            fails_and_is_told_why(answer, result(answer))
 
 
 @every_lab

@@ -84,6 +84,9 @@ def test_the_rules_that_are_graded_are_those_of_the_text(slug):
 
 @pytest.mark.parametrize("slug", LABS)
 def test_every_violation_names_its_rule(slug):
-    for answer in answers("wrong", slug) + independent_bugs(slug):
-        for mark in result(answer).marks:
+    results = [result(answer, brief=True) for answer in answers("wrong", slug)]
+    for found in (*results, *map(result, independent_bugs(slug))):
+        for mark in found.marks:
             assert mark.report is None or mark.report.rule, mark.verdict
+            if mark.verdict and mark.verdict.status == "violated":
+                assert LABS[slug].rule(mark.verdict), mark.verdict

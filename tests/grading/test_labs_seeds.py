@@ -24,8 +24,9 @@ def by_name(answer: Answer) -> str:
 def test_a_wrong_answer_is_refused_at_every_seed(answer):
     """Directed situations, not luck: each seed alone is enough, the visible ones too."""
     classes = executed(compiled(answer.code()))
-    killers = {mark.counterexample.name for mark in result(answer).marks if mark.counterexample}
-    passed = {given.name for given in result(answer).marks if given.ok}
+    marks = result(answer, brief=True).marks
+    killers = {mark.counterexample.name for mark in marks if mark.counterexample}
+    passed = {given.name for given in marks if given.ok}
     soonest = sorted(paid(answer.lab), key=lambda check: check.name in passed)
     kills = sum(_refused(at_seeds(answer.lab, seed), soonest, classes, killers) for seed in SEEDS)
     assert kills / len(SEEDS) >= float(answer.about["min_kill"])

@@ -22,7 +22,7 @@ def test_the_matrix_is_as_stored(lab):
 def test_right_answers_pass_everywhere_and_most_wrong_ones_fail_where_it_is_seen(lab):
     visible = {check.name for check in paid(lab) if check.visible}
     for line in lines(lab):
-        if line.kind in ("solution", "right"):
+        if line.kind == "right":
             assert not line.refused, line
         elif line.kind == "stronger":
             [about] = [a.about for a in answers("stronger", lab.slug) if a.name == line.name]
@@ -36,8 +36,7 @@ def test_right_answers_pass_everywhere_and_most_wrong_ones_fail_where_it_is_seen
 @every_lab
 def test_a_matrix_with_a_wrong_answer_that_passes_looks_different(lab):
     first = paid(lab)[0].name
-    solution = Line("solution", "solution", ())
-    found = [solution, *(Line("wrong", a.name, (first,)) for a in answers("wrong", lab.slug))]
+    found = [Line("wrong", a.name, (first,)) for a in answers("wrong", lab.slug)]
     passes = [*found[:-1], Line("wrong", found[-1].name, ())]
     assert as_text(lab, passes) != as_text(lab, found)
 
