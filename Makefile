@@ -40,13 +40,14 @@ endif
 INSIDE = PATH="$$(cd "$(VENV)/bin" && pwd):$$PATH"
 
 .DEFAULT_GOAL := help
-.PHONY: help course test test-long lint labs matrix notebooks pictures new site bench clean moved
+.PHONY: help course test test-extended test-long lint labs matrix notebooks pictures new site bench clean moved
 
 help:
 	@echo "make course    first time: sets everything up in $(VENV); then opens the course in JupyterLab"
-	@echo "make test      first time: sets everything up in $(VENV); then runs all tests"
-	@echo "               of one concept, in minutes, as in LESSON=04-quorum"
-	@echo "make test-long the same, and then the slow tests: ten thousand seeds, the largest searches"
+	@echo "make test      first time: sets everything up in $(VENV); then runs the quick tests,"
+	@echo "               or all tests of one concept, as in LESSON=04-quorum"
+	@echo "make test-extended  runs the tests that make test leaves out; CI runs both"
+	@echo "make test-long both of them, and then the slow tests: ten thousand seeds, the largest searches"
 	@echo "make lint      checks the style of the Python code, and each lesson against the anatomy"
 	@echo "make labs      regenerates labs/ from solutions/"
 	@echo "make matrix    which check refuses which wrong answer to which lab; stores it for the tests"
@@ -65,11 +66,16 @@ course: $(COURSE)
 	@"$(PY)" -m dsviz doctor
 	@$(INSIDE) "$(PY)" -m jupyterlab $(LAB) $(ARGS)
 
+RUN_TESTS = $(INSIDE) PY="$(PY)" LESSON="$(LESSON)" TARGET=$@ bash tests/run.sh
+
 test: $(DEV)
-	@$(INSIDE) PY="$(PY)" LESSON="$(LESSON)" bash tests/run.sh $(STEPS)
+	@TIER=$(if $(LESSON),all,quick) $(RUN_TESTS) $(STEPS)
+
+test-extended: $(DEV)
+	@TIER=extended $(RUN_TESTS) $(or $(STEPS),unit serial notebooks labs)
 
 test-long: $(DEV)
-	@$(INSIDE) PY="$(PY)" LESSON="$(LESSON)" bash tests/run.sh $(or $(STEPS),lint unit serial notebooks labs long)
+	@TIER=all $(RUN_TESTS) $(or $(STEPS),lint unit serial notebooks labs long)
 
 lint: $(DEV)
 	@$(INSIDE) PY="$(PY)" bash tests/run.sh lint

@@ -3,12 +3,15 @@
 #   tests/run.sh                 all of them
 #   tests/run.sh lint unit       only these
 # PY names the Python of the environment (default: .venv/bin/python), LESSON one concept, as in
-# 04-quorum: then all that is run is what belongs to it.
+# 04-quorum: then all that is run is what belongs to it. TIER is quick, extended or all (the
+# default); tests/tiers.py says which tests are in which.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 PY=${PY:-.venv/bin/python}
 LESSON=${LESSON:-}
+TIER=${TIER:-all}
 UNIT="not browser and not engine and not slow"
+PLUGINS=(-p tests.cost -p tests.tiers "--tier=$TIER")
 
 if [ -n "$LESSON" ]; then
     known=$("$PY" -m tests.cost --concepts)
@@ -30,9 +33,12 @@ mkdir "$IPYTHONDIR" "$JUPYTER_CONFIG_DIR" "$DSVIZ_HOME" "$scratch/cost"
 # compile the package anew.
 unset PYTHONDONTWRITEBYTECODE
 
+# Tests that start this script or make must not inherit the selection.
+export -n TIER
+
 # A test that hangs should say its name, not use up CI's time.
 pytest() {
-    DSVIZ_TEST_COST=$scratch/cost/$step "$PY" -m pytest -p tests.cost --timeout=300 "$@"
+    DSVIZ_TEST_COST=$scratch/cost/$step "$PY" -m pytest "${PLUGINS[@]}" --timeout=300 "$@"
 }
 
 # What belongs to a concept has its slug in its name: its folder, or a parameter. It may be nothing.
@@ -74,7 +80,7 @@ unit() {
 # The other steps often wait, for a server or for their last worker. Unit tests that only compute
 # can use that time. They may get no CPU for minutes, hence the long timeout.
 start_untimed() {
-    DSVIZ_TEST_COST=$scratch/cost/untimed "$PY" tests/when_idle.py "$PY" -m pytest -p tests.cost \
+    DSVIZ_TEST_COST=$scratch/cost/untimed "$PY" tests/when_idle.py "$PY" -m pytest "${PLUGINS[@]}" \
         -p no:nbval --timeout=3600 tests -m "$UNIT and untimed" -n 2 --dist loadgroup \
         >"$scratch/untimed" 2>&1 &
     background=$!
@@ -105,7 +111,7 @@ labs() {
     nbval "labs" --nbval-lax
 }
 
-# More of the same: ten thousand seeds, the largest state spaces. Not among the steps of `make test`.
+# More of the same: ten thousand seeds, the largest state spaces. Only `make test-long` runs them.
 long() {
     tests -m "slow" --timeout=3600 -n 2 --dist loadgroup
 }
@@ -138,7 +144,7 @@ title() {
         types) echo "types: mypy, which is part of lint" ;;
         unit) echo "tests: unit, property, golden, lab matrix" ;;
         serial) echo "tests: real engines, real browser" ;;
-        notebooks) echo "notebooks: course/ and solutions/, outputs compared" ;;
+        notebooks) echo "notebooks: lessons and solutions, outputs compared" ;;
         long) echo "tests: the slow ones" ;;
         labs) echo "notebooks: labs/, unsolved, run to their end" ;;
         *) return 1 ;;
@@ -151,7 +157,7 @@ for step in "$@"; do
 done
 
 asked=" $* "
-if [[ -z $LESSON && $asked == *" unit "* && $asked == *" serial "* ]]; then
+if [[ -z $LESSON && $TIER != quick && $asked == *" unit "* && $asked == *" serial "* ]]; then
     start_untimed
 fi
 
@@ -177,7 +183,9 @@ fi
 
 echo
 if [ ${#failed[@]} -gt 0 ]; then
-    echo "FAILED: ${failed[*]}    (again, these only: make test STEPS=\"${failed[*]}\")"
+    again="make ${TARGET:-test}${LESSON:+ LESSON=$LESSON} STEPS=\"${failed[*]}\""
+    echo "FAILED: ${failed[*]}    (again, these only: $again)"
     exit 1
 fi
 echo "All steps passed: $*"
+[ "$TIER" != quick ] || echo "These were the quick tests. To run the others: make test-extended"

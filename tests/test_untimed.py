@@ -1,4 +1,4 @@
-"""Untimed tests run in the background of `make test`, and count like all others."""
+"""Untimed tests run in the background of the other steps, and count like all others."""
 
 import os
 import shutil
@@ -34,7 +34,13 @@ def test_untimed():
 @pytest.mark.parametrize("steps", ["unit", "unit serial"])
 def test_each_test_runs_once_and_a_failure_in_the_background_fails_the_unit_step(steps, tmp_path):
     (tmp_path / "tests").mkdir()
-    for file in ("pyproject.toml", "tests/run.sh", "tests/cost.py", "tests/when_idle.py"):
+    for file in (
+        "pyproject.toml",
+        "tests/run.sh",
+        "tests/cost.py",
+        "tests/tiers.py",
+        "tests/when_idle.py",
+    ):
         shutil.copy(ROOT / file, tmp_path / file)
     (tmp_path / "tests/test_two.py").write_text(TESTS, encoding="utf-8")
     done = subprocess.run(
