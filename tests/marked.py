@@ -18,7 +18,7 @@ from dsviz.grading.blame import Blame, in_this_process
 from dsviz.grading.dependencies import essence
 from dsviz.grading.feedback import Reporter
 from dsviz.grading.grade import mark_questions
-from dsviz.grading.lab import Check, Classes, Lab, Mark, Result, lab_named
+from dsviz.grading.lab import Check, Classes, Failure, Lab, Mark, Result, lab_named
 from dsviz.grading.outline import Outline
 from dsviz.grading.run import Runs, played, run_check
 from dsviz.grading.scoring import scored
@@ -46,7 +46,7 @@ def submitted(answer: Answer) -> Submission:
 def result(answer: Answer, brief: bool = False) -> Result:
     """Return what an answer is worth.
 
-    If `brief`, only the first failure is shrunk and explained, and finished steps get no credit.
+    If `brief`, only the first failure is shrunk and blamed, and finished steps get no credit.
     Neither affects which checks fail, or whether the answer passes the lab.
     """
     results = _results(answer.lab.slug)
@@ -98,12 +98,11 @@ class SharingBlame(Blame):
 
 
 def _unexplained(lab: Lab, check: Check, classes: Classes, runs: Runs) -> Mark:
-    """Like `run_check`, but with the first failing run as it was found."""
-    for planned in lab.cases(check, classes, hidden=True):
+    """Like `run_check`, but it reports the first failing run as it was found, without a cause."""
+    for position, planned in enumerate(lab.cases(check, classes, hidden=True)):
         trace, verdict, case = played(check, planned, runs)
         if not verdict.ok:
-            failed = check.failed(f"{case}: {verdict.sentence}", case, trace, verdict)
-            return dataclasses.replace(failed, breach=lab.is_breach(check, verdict))
+            return Reporter({}).mark(Failure(lab, check, True, position, case, trace, verdict))
     return Mark(check.name, check.points, check.points, "passed.", holds=True)
 
 

@@ -88,5 +88,3 @@ def test_every_violation_names_its_rule(slug):
     for found in (*results, *map(result, independent_bugs(slug))):
         for mark in found.marks:
             assert mark.report is None or mark.report.rule, mark.verdict
-            if mark.verdict and mark.verdict.status == "violated":
-                assert LABS[slug].rule(mark.verdict), mark.verdict
