@@ -68,7 +68,8 @@ def test_the_unsolved_lab_gets_nothing_and_is_told_what_is_missing(lab):
         assert what in given.sentence, given.sentence
 
 
-def fails_and_is_told_why(answer, found):
+def fails_and_is_told_why(answer, brief=True):
+    found = result(answer, brief)
     assert found.points <= 6, told(found)  # 7 of 10 pass
     failed = [given for given in found.marks if not given.ok]
     message = answer.about["message"]
@@ -76,17 +77,18 @@ def fails_and_is_told_why(answer, found):
     assert message in failed[0].sentence, told(found)
     for given in failed:
         assert given.sentence.startswith("seed "), given.sentence
+    for given in failed[:1] if brief else failed:  # the time may be in the cause
         assert " ms" in given.sentence
 
 
 @every("wrong", slice(1))
 def test_the_first_wrong_answer_fails_and_is_told_why(answer):
-    fails_and_is_told_why(answer, result(answer, brief=True))
+    fails_and_is_told_why(answer)
 
 
 @every("wrong", slice(1, None))
 def test_another_wrong_answer_fails_and_is_told_why(answer):
-    fails_and_is_told_why(answer, result(answer, brief=True))
+    fails_and_is_told_why(answer)
 
 
 @every("stronger")
@@ -119,7 +121,7 @@ def test_processes_of_their_own_change_no_mark_whatever_the_answer(lab, kind, tm
     for answer in answers(kind, lab.slug):
         is_marked_alike(answer, tmp_path)
         if kind == "wrong":
-            fails_and_is_told_why(answer, result(answer))
+            fails_and_is_told_why(answer, brief=False)
 
 
 @every_lab
