@@ -8,7 +8,7 @@ from dsviz import laws
 from dsviz.check.random_search.explore import hunt
 from dsviz.concepts.load_balancing import hunts, runs
 from dsviz.concepts.load_balancing.laws import any_slow, time_in_system
-from dsviz.sim.faults import Slow
+from dsviz.sim.faults import Crash, Restart, Slow
 from dsviz.targets import targets
 
 SEEDS = (1, 2, 3)
@@ -90,6 +90,15 @@ def test_with_a_budget_and_short_lines_it_always_recovers():
     assert hunt(bad.make, range(100), bad.schedules)
     assert not hunt(good.make, range(100), good.schedules)
     assert not hunt(lambda seed: hunts.small(seed, budget=0.1), range(60), hunts.SCHEDULE)
+
+
+def test_a_request_that_outlasts_a_slowdown_is_not_taken_for_a_retry_storm():
+    [good] = targets("load_balancing", "correct")
+    scenario = good.make(751)
+    faults = Crash("lb", at=3166), Restart("lb", at=7286), Slow("s5", 20, at=11253, duration=356)
+    [verdict] = scenario.judge(scenario.run(751, faults))
+    assert verdict.status == "undecided"
+    assert "s5 was still serving a request" in verdict.sentence
 
 
 def test_law_two_choices():

@@ -7,6 +7,7 @@ import pytest
 from dsviz.check.random_search.explore import hunt, sweep
 from dsviz.concepts.eventual_consistency import laws, runs
 from dsviz.concepts.eventual_consistency.nodes import SITES, Cart, Gullible, Siblings, Site
+from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
@@ -125,6 +126,12 @@ def test_each_missing_rule_is_found(variant):
 def test_the_correct_sites_survive():
     [target] = targets("eventual_consistency", "correct")
     assert not hunt(target.make, range(100), target.schedules)
+
+
+def test_a_restarted_site_does_not_give_a_write_an_older_stamp():
+    [target] = targets("eventual_consistency", "correct")
+    scenario = target.make(348).branch(Crash("a", at=286), Restart("a", at=368))
+    assert all(verdict.ok for verdict in scenario.judge(scenario.run(348)))
 
 
 def test_golden_transcript(golden):
