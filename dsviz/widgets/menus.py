@@ -8,20 +8,27 @@ from __future__ import annotations
 from functools import cache
 from typing import Any
 
+#: The faults that most experiments need. They come first, and the player folds the others away.
+_COMMON = ("Crash", "Restart", "Pause", "PowerLoss", "Cut", "Loss", "Delay", "Partition")
+
 
 def menus(duration: float, latency: float) -> dict[str, list[dict[str, Any]]]:
     """Return the menu entries for a node, a link and a group of nodes.
 
     Suggested numbers fit the run: `duration` and the typical message `latency` in ms.
+    Entries with a true ``common`` come before the others.
     """
-    lasts = _field("duration", round_to_nice(duration / 6), "ms", "for") | {"required": False}
+    # An outage has to outlast the system's timeouts, or nothing reacts to it. A run is several
+    # timeouts long, so about a third of it is enough, and leaves time to watch the recovery.
+    outage = _field("duration", round_to_nice(duration / 3), "ms", "for")
+    lasts = outage | {"required": False}
     stalls = _field("duration", round_to_nice(duration / 8), "ms", "for")
     return {
         "node": [
             _entry("Crash", "Crash", when="up"),
             _entry("Restart", "Restart", when="down"),
+            _entry("Pause", "Pause", outage, when="up"),
             _entry("PowerLoss", "Lose power"),
-            _entry("Pause", "Pause", stalls, when="up"),
             _entry(
                 "ClockSkew",
                 "Skew the clock",
@@ -35,19 +42,20 @@ def menus(duration: float, latency: float) -> dict[str, list[dict[str, Any]]]:
         "link": [
             _entry("Cut", "Cut", lasts),
             _entry("Loss", "Drop", _field("p", 0.3, "of messages", "", high=1.0, step=0.05)),
+            _entry("Delay", "Delay", _field("ms", round_to_nice(latency * 4), "ms", "by")),
             _entry(
                 "Duplicate", "Duplicate", _field("p", 0.3, "of messages", "", high=1.0, step=0.05)
             ),
             _entry("Reorder", "Reorder", _field("ms", round_to_nice(latency * 4), "ms", "within")),
             _entry("Corrupt", "Corrupt", _field("p", 0.3, "of messages", "", high=1.0, step=0.05)),
-            _entry("Delay", "Delay", _field("ms", round_to_nice(latency * 4), "ms", "by")),
         ],
         "group": [_entry("Partition", "Partition from the rest", lasts)],
     }
 
 
 def _entry(fault: str, label: str, *fields: dict[str, Any], when: str = "") -> dict[str, Any]:
-    return {"fault": fault, "label": label, "fields": list(fields), "when": when}
+    common = fault in _COMMON
+    return {"fault": fault, "label": label, "fields": list(fields), "when": when, "common": common}
 
 
 def _field(
