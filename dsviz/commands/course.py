@@ -24,6 +24,8 @@ START = "course/00-start-here.ipynb"
 COPIED = (".ipynb", ".svg")  # notebooks and their figures
 LIST = ".dsviz-course.json"  # the SHA-256 of each file when it was put there, by its path
 STUDENT = "+student"  # ends the version of a package built by `dsviz.student_package`
+#: JupyterLab's short names for the settings that have a default in `_settings`.
+_ALIASES = {"ip": "ServerApp.ip", "notebook-dir": "ServerApp.root_dir"}
 
 
 def require_full_package(purpose: str) -> None:
@@ -112,7 +114,7 @@ def open_course(folder: Path, solutions: bool, options: Sequence[str]) -> int:
         )
     sign_notebooks(folder)
     print(f"The course is in {folder.resolve()}.", flush=True)
-    command = [sys.executable, "-m", "jupyterlab", *_settings(folder.resolve()), *options]
+    command = [sys.executable, "-m", "jupyterlab", *_settings(folder.resolve(), options), *options]
     # In a terminal of JupyterLab, and after ! in a cell, "python" then means this one.
     path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", "")])
     env = os.environ | {"PATH": path}
@@ -121,12 +123,17 @@ def open_course(folder: Path, solutions: bool, options: Sequence[str]) -> int:
     return subprocess.call(command, env=env)
 
 
-def _settings(folder: Path) -> list[str]:
-    """Return what JupyterLab is told first; it serves this machine only, and root when told."""
+def _settings(folder: Path, options: Sequence[str]) -> list[str]:
+    """Return our defaults for JupyterLab, which by default serves this machine only.
+
+    JupyterLab rejects a setting that is given twice, so those in `options` are left out.
+    """
+    defaults = {
+        "ServerApp.ip": "127.0.0.1",
+        "ServerApp.root_dir": folder,
+        "LabApp.default_url": f"/lab/tree/{START}",
+    }
+    names = (word.lstrip("-").partition("=")[0] for word in options if word.startswith("-"))
+    given = {_ALIASES.get(name, name) for name in names}
     as_root = ["--allow-root"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []
-    return [
-        "--ServerApp.ip=127.0.0.1",
-        f"--ServerApp.root_dir={folder}",
-        f"--LabApp.default_url=/lab/tree/{START}",
-        *as_root,
-    ]
+    return [f"--{name}={value}" for name, value in defaults.items() if name not in given] + as_root

@@ -12,6 +12,7 @@ from pathlib import Path
 
 import jupyterlab
 import pytest
+from jupyterlab.labapp import LabApp
 
 from dsviz.commands import cli
 from dsviz.commands import course as own_copy
@@ -89,6 +90,36 @@ def test_all_other_options_are_jupyterlabs(monkeypatch, words, told):
     monkeypatch.setattr(own_copy, "open_course", lambda *given: seen.append(given) or 0)
     assert cli.main(["course", *words.split()]) == 0
     assert seen == [(Path(told[0]), *told[1:])]
+
+
+@pytest.mark.parametrize(
+    ("words", "setting", "value"),
+    [
+        ("", "ServerApp.ip", "127.0.0.1"),
+        ("--port 8899", "ServerApp.ip", "127.0.0.1"),
+        ("--port 8899", "ServerApp.port", "8899"),
+        ("--port=8899 --allow-root --no-browser", "ServerApp.port", "8899"),
+        ("--ip 127.0.0.1", "ServerApp.ip", "127.0.0.1"),
+        ("--ip=localhost", "ServerApp.ip", "localhost"),
+        ("--ServerApp.ip localhost", "ServerApp.ip", "localhost"),
+        ("--notebook-dir mine/labs", "ServerApp.root_dir", "mine/labs"),
+        ("--ServerApp.root_dir=mine/labs", "ServerApp.root_dir", "mine/labs"),
+        ("--LabApp.default_url=/lab", "LabApp.default_url", "/lab"),
+    ],
+)
+def test_an_option_replaces_our_default(release, tmp_path, monkeypatch, words, setting, value):
+    """JupyterLab's server parses the command line, and is not started."""
+    commands = []
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(own_copy, "sign_notebooks", lambda _: None)
+    monkeypatch.setattr(os, "execve", lambda _, command, env: commands.append(command))
+    monkeypatch.setattr(subprocess, "call", lambda command, env: commands.append(command) or 0)
+    assert cli.main(["course", "mine", *words.split()]) == 0
+    server = LabApp.serverapp_class()
+    server.aliases = server.aliases | LabApp.aliases
+    server.parse_command_line(commands[0][3:])
+    section, name = setting.split(".")
+    assert str(server.config[section][name]) == value
 
 
 # ---- installed, without a checkout -------------------------------------------------------------
