@@ -1,8 +1,8 @@
 """What a lesson's notebook calls: predict, reveal, missions, quiz, interview, check.
 
 What a learner answers is kept in a small local file, so it survives a restart of the kernel and
-can be put beside the outcome later. Without a prediction nothing fails: the reveal nudges and goes
-on, so "Run all cells" always reaches the end.
+can be put beside the outcome later. Without a prediction nothing fails: the outcome stays folded,
+and "Run all cells" always reaches the end.
 
 Names are ``"NN-slug/E1"``: the lesson, and the id of the item in ``lesson.toml``.
 """
@@ -198,7 +198,7 @@ def reveal(
     x: Any = None,
     y: Any = None,
 ) -> Any:
-    """Put the outcome beside the prediction kept under `name`; nudge when there is none.
+    """Put the outcome beside the prediction kept under `name`; fold it while there is none.
 
     `observed` is a number in `unit`, the text of the choice that turned out to be right, or a
     list of points ``[[x, y], …]``; for points give the axes again, and both are drawn. Without

@@ -60,6 +60,24 @@ def test_a_choice_is_kept_and_compared():
     assert repr(lesson.reveal("x/E2", "that")).startswith("You predicted “that”, which is correct.")
 
 
+@pytest.mark.parametrize(
+    ("kept", "observed", "verdict"),
+    [
+        (None, 1, None),
+        ("this", "this", "correct"),
+        ("that", "this", "incorrect"),
+        (200, 200.01, "correct"),
+        (300, 200, "high"),
+        (0, 200, "low"),
+        (1, "this", None),
+        ([[1, 2]], [[1, 2]], None),
+    ],
+)
+def test_choices_and_numbers_get_a_verdict(kept, observed, verdict):
+    lesson.keep("x/E1", kept)
+    assert lesson.reveal("x/E1", observed).state()["verdict"] == verdict
+
+
 def test_a_prediction_survives_a_restart_of_the_kernel(home):
     lesson.keep("x/E1", 12.5)
     assert json.loads((home / "answers.json").read_text()) == {"x/E1": 12.5}

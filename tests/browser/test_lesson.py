@@ -127,6 +127,44 @@ def test_a_prediction_is_kept_and_shown_beside_the_outcome(lesson: Any) -> None:
     assert page.get_by_label("A: v2, B: v1").is_checked()
 
 
+UNPREDICTED = [
+    "from dsviz.lesson import forget, predict, reveal\nforget()",
+    "predict('x/E1', 'How many are lost?')",
+    "display(reveal('x/E1', 7.5, because='The lag.'))\nprint('the', 'details')",
+]
+
+
+def result_is_shown(page: Any) -> list[bool]:
+    shown = page.locator(".jp-OutputArea:has(.dk-outcome)").inner_text()
+    return [text in shown for text in ("7.5", "The lag.", "the details")]
+
+
+def test_run_all_keeps_an_outcome_folded_until_it_is_asked_for(open_notebook: Any) -> None:
+    page = open_notebook(UNPREDICTED)
+    page.get_by_text("You have not made a prediction yet").wait_for()
+    page.locator(".jp-OutputArea").get_by_text("the details").wait_for(state="attached")
+    assert result_is_shown(page) == [False] * 3
+    page.get_by_role("button", name="Show the result").press("Enter")
+    assert result_is_shown(page) == [True] * 3
+    assert page.evaluate("document.activeElement.closest('.dk-outcome') !== null")
+
+
+def test_a_prediction_unfolds_its_outcome_and_gets_a_verdict(open_notebook: Any) -> None:
+    page = open_notebook(UNPREDICTED)
+    page.get_by_text("You have not made a prediction yet").wait_for()
+    for guess, verdict in (("9", "✗ Too high"), ("7.5", "✓ Correct")):
+        page.locator(".dk-prediction input").fill(guess)
+        page.get_by_role("button", name="Save prediction").click()
+        page.locator(".dk-verdict", has_text=verdict).wait_for(timeout=15_000)
+    assert result_is_shown(page) == [True] * 3
+
+
+def test_an_error_is_not_folded_with_the_outcome(open_notebook: Any) -> None:
+    page = open_notebook([UNPREDICTED[0], "display(reveal('x/E1', 7.5))\n1 / 0"])
+    page.get_by_role("button", name="Show the result").wait_for()
+    page.locator(".jp-OutputArea").get_by_text("division by zero").first.wait_for(timeout=5000)
+
+
 def test_each_prediction_keeps_its_own_choice(open_notebook: Any) -> None:
     asked = [f"predict('mine/{n}', 'Which?', choices=['a{n}', 'b{n}'])" for n in (1, 2)]
     page = open_notebook([cell("setup"), *asked])
@@ -148,6 +186,7 @@ def test_an_answer_cannot_be_read_before_its_cell_is_run(open_notebook: Any, tmp
     page.locator(".jp-InputPlaceholder").nth(2).wait_for()  # the code holds the outcome as well
     assert not any(text in "".join(shown.all_inner_texts()) for text in ("7.5", "the fix: none"))
     page.run_all()
+    page.get_by_role("button", name="Show the result").click()
     page.locator(".ds-kit").get_by_text("7.5").wait_for(timeout=30_000)
     page.locator(".jp-OutputArea-output").get_by_text("with the fix: none").wait_for()
 

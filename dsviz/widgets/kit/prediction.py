@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from html import escape
 from typing import Any
+from weakref import WeakSet
 
 from dsviz.answers import answer, keep
 from dsviz.errors import DsvizError
@@ -17,6 +18,10 @@ from dsviz.options import same_option, saved_choice
 from dsviz.widgets.kit.base import Kit, script
 
 RUN_TO_ANSWER = " <i>(run the cell to answer)</i>"
+_NUDGE = "You have not made a prediction yet. Save one above to compare it with the result."
+
+#: The outcomes on display, so that saving a prediction can unfold its own.
+_outcomes: WeakSet[Outcome] = WeakSet()
 
 
 @dataclass(frozen=True)
@@ -48,7 +53,7 @@ class Plot:
 
 
 class Prediction(Kit):
-    """A question; what the learner commits to is kept, and can be changed until it is revealed."""
+    """A question; what the learner commits to is kept, and can be changed."""
 
     _esm = script("plot", "prediction")
     verbs = ("commit",)
@@ -76,6 +81,9 @@ class Prediction(Kit):
         valid = self._valid(value)
         keep(self.name, valid if self.choices is None else saved_choice(self.name, valid))
         self.refresh()
+        for outcome in list(_outcomes):
+            if outcome.name == self.name:
+                outcome.refresh()
 
     def _valid(self, value: Any) -> Any:
         if self.choices is not None:
@@ -130,7 +138,7 @@ class Prediction(Kit):
 
 
 class Outcome(Kit):
-    """What was observed, beside what was predicted; without a prediction it nudges."""
+    """What was observed, beside what was predicted; without a prediction it stays folded."""
 
     _esm = script("plot", "outcome")
 
@@ -141,6 +149,7 @@ class Outcome(Kit):
         self.plot = plot
         self.predicted = _legible(answer(name))
         super().__init__()
+        _outcomes.add(self)
 
     def refresh(self) -> None:
         """Draw again, with the prediction that is kept by now."""
@@ -152,6 +161,16 @@ class Outcome(Kit):
         """Whether a choice was right; None for numbers, points, and without a prediction."""
         both = isinstance(self.predicted, str) and isinstance(self.observed, str)
         return same_option(self.name, self.predicted, self.observed) if both else None
+
+    @property
+    def _verdict(self) -> str | None:
+        """``correct``, ``incorrect``, ``high`` or ``low``; None if the two cannot be compared."""
+        guess, seen = self.predicted, self.observed
+        if self.right is not None:
+            return "correct" if self.right else "incorrect"
+        if not (_is_number(guess) and isinstance(seen, (int, float))):
+            return None
+        return "correct" if shown(abs(guess - seen)) == "0" else "high" if guess > seen else "low"
 
     @property
     def said(self) -> str:
@@ -166,14 +185,15 @@ class Outcome(Kit):
         if not isinstance(seen, (int, float)):
             return f"You predicted {shown(guess, self.unit)}."
         gap = shown(abs(guess - seen))
-        how = "correct" if gap == "0" else f"too {'high' if guess > seen else 'low'} by {gap}"
+        how = "correct" if self._verdict == "correct" else f"too {self._verdict} by {gap}"
         return f"You predicted {shown(guess, self.unit)}, which is {how}."
 
     def state(self) -> dict[str, Any]:
         return {
-            "said": self.said,
+            "said": _NUDGE if self.predicted is None else self.said,
             "nudge": self.predicted is None,
             "right": self.right,
+            "verdict": self._verdict,
             "seen": shown(self.observed, self.unit),
             "because": self.because,
             "predicted": self.predicted if isinstance(self.predicted, list) else None,
