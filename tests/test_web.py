@@ -4,6 +4,7 @@ import re
 import subprocess
 import sys
 from contextlib import closing
+from urllib.parse import unquote
 
 import pytest
 
@@ -13,6 +14,7 @@ from dsviz.content import concepts, terms
 from dsviz.errors import DsvizError
 from dsviz.web import front_cluster
 from dsviz.web.app import ROOT
+from dsviz.web.contents import labs_page
 from dsviz.web.front import SEED
 from dsviz.web.glossary import glossary_page
 from dsviz.web.needs import needs
@@ -89,6 +91,13 @@ def test_a_lab_shows_recorded_marks_and_no_solution(lab):
     assert "BEGIN SOLUTION" not in body
 
 
+def test_without_a_package_the_labs_page_says_how_to_run_from_a_clone():
+    body = labs_page([]).body
+    assert 'id="solving-a-lab"' in body
+    assert "make course" in body
+    assert "download" not in body.lower()
+
+
 def test_headings_get_unique_links_and_keep_the_ids_that_jupyter_gives_them():
     page = page_of("a.html", prose("# A `b`\n\n## 1. The idea\n\none\n\n## 1. The idea\n\ntwo"))
     assert page.title == "A b"
@@ -145,7 +154,7 @@ def test_the_whole_site_is_built_and_no_link_leads_nowhere(tmp_path):
         base, text = page.parent, page.read_text(encoding="utf-8")
         text = re.sub(r'\?(v|digest)=\w+"', '"', text)  # the theme's files have a version
         for file, anchor in re.findall(r'(?:href|src|data-state)="([^":#]+)#?([^":]*)"', text):
-            assert (base / file).is_file(), (page, file)
+            assert (base / unquote(file)).is_file(), (page, file)
             assert not anchor or f'id="{anchor}"' in (base / file).read_text(encoding="utf-8")
         for anchor in re.findall(r'href="#([^"]+)"', text):
             assert f'id="{anchor}"' in text, (page, anchor)

@@ -12,6 +12,8 @@ from pathlib import Path
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
 from dsviz.old_names import moved_from
+from dsviz.student_package import build_student_package
+from dsviz.student_package.wheel import FILENAME
 from dsviz.web.app import ROOT, write_app
 from dsviz.web.book import write_book
 from dsviz.web.contents import labs_page
@@ -57,7 +59,7 @@ def build(folder: Path, names: Sequence[str] = ()) -> str:
     glossary = glossary_page()
     pages = [front, *lessons, *sheets, glossary]
     if labs := [page for page in lessons if page.address.startswith("labs/")]:
-        pages.append(labs_page(labs))
+        pages.append(labs_page(labs, _write_package(folder / "labs")))
     write_book(pages, folder)
     # The front page and the review sheets only repeat what the lessons say.
     write_index([*lessons, by_term(glossary)], folder / "search")
@@ -66,6 +68,16 @@ def build(folder: Path, names: Sequence[str] = ()) -> str:
         f"{len(pages)} pages in {folder}: {size:.0f} MB. A reader loads {megabytes} MB once, "
         f"for Python. Built in {time.monotonic() - started:.0f} s."
     )
+
+
+def _write_package(folder: Path) -> str:
+    """Write the student package, and return its name, or "" if it cannot be built."""
+    try:
+        build_student_package(folder)
+    except DsvizError as error:  # an author who previews an edited notebook still needs the site
+        print(f"Warning: the site will not offer the course's package: {error}", file=sys.stderr)
+        return ""
+    return FILENAME
 
 
 def _notebooks() -> list[Path]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import groupby
+from urllib.parse import quote
 
 from dsviz.content import Concept, concepts
 from dsviz.web.outline import Page, page_of
@@ -16,8 +17,24 @@ BOOKLET, GLOSSARY = "review/booklet.html", "glossary.html"
 ABOUT_LABS = """# Labs
 
 In a lab you implement a concept yourself, and an automatic grader tries to break it. You can read
-the labs here. To solve one, open it in JupyterLab.
+the labs here. To solve one, you need JupyterLab.
 
+"""
+_FROM_PACKAGE = """You need Python 3.11 or newer.
+<a download href="{address}">Download the course</a>, which has all lessons and labs but no
+solutions. Keep the file's name, and run these commands in the folder where you saved it:
+
+```
+python3 -m venv dsviz-env
+source dsviz-env/bin/activate    # on Windows: dsviz-env\\Scripts\\activate
+pip install "./{name}"
+python -m dsviz course my-course
+```
+
+The last command copies the course into `my-course` and opens JupyterLab.
+"""
+_FROM_CLONE = """You need Python 3.11 or newer, and make. Clone the course's repository, and run
+`make course` in it, which installs everything and opens JupyterLab.
 """
 
 
@@ -56,10 +73,13 @@ def contents(pages: Sequence[Page]) -> dict[str, list[Entry]]:
     return {caption: entries for caption, entries in found.items() if entries}
 
 
-def labs_page(labs: Sequence[Page]) -> Page:
-    """Return the list of labs."""
+def labs_page(labs: Sequence[Page], package: str = "") -> Page:
+    """Return the list of labs. `package` is the name of the wheel beside it, if there is one."""
     links = (f"- [{lab.title}]({lab.address.removeprefix('labs/')})\n" for lab in labs)
-    return page_of(LABS, prose(ABOUT_LABS + "".join(links)))
+    install = _FROM_PACKAGE.format(address=quote(package), name=package) if package else _FROM_CLONE
+    solving = f"## Solving a lab\n\n{install}The labs are in the folder `labs`.\n\n"
+    text = prose(f"{ABOUT_LABS}{solving}## All labs\n\n{''.join(links)}")
+    return page_of(LABS, f'<section class="text">{text}</section>')
 
 
 def _dives(pages: list[Entry]) -> list[Entry]:

@@ -49,7 +49,15 @@ MATHS = re.compile(r"\$\$(.+?)\$\$|(?<![\\$\w])\$(?![\s$])([^$\n]+?)(?<!\s)\$(?!
 #: The widest picture, in px, whose text is still legible when it is shrunk to fit a phone.
 PHONE_PICTURE = 460
 
-LAB = '<p class="told">You can read this lab here. To solve it, open it in JupyterLab.</p>'
+#: A text's opening paragraph, unless it is a figure or starts a new topic with words in bold.
+_OPENING = re.compile(r'\A<p>(?!<strong>|<a class="picture")')
+
+LAB = (
+    '<p class="told">You can read this lab here. To solve it, '
+    '<a href="../index.html#solving-a-lab">install the course</a> and open the lab in JupyterLab. '
+    'If you have installed it already, you can also <a download href="{name}/{name}.ipynb">'
+    "download this notebook</a>.</p>"
+)
 RECORDED = "Recorded output. This cell runs only in JupyterLab."
 MARKED = "Recorded output of this check for a correct solution."
 NOT_HERE = "This cell is needed only in JupyterLab."
@@ -83,7 +91,7 @@ class Lesson:
             )
         self.elsewhere = {n for n, above in enumerate(self.needs) if {n, *above} & apart}
         self.session = Session(self.code, self.needs)
-        self.files: dict[str, bytes] = {}
+        self.files: dict[str, bytes] = {notebook.name: notebook.read_bytes()} if self.lab else {}
         self.modules: dict[str, tuple[str, str]] = {}
 
     @property
@@ -94,7 +102,7 @@ class Lesson:
 
     def body(self) -> str:
         """Run what shows a widget, and return the cells as HTML. Can be called once."""
-        parts, number = [LAB] * self.lab, 0
+        parts, number = [LAB.format(name=self.name)] * self.lab, 0
         with closing(self.session):
             for cell in self.cells:
                 if cell["cell_type"] == "markdown":
@@ -109,7 +117,7 @@ class Lesson:
         return {"cells": self.code, "needs": self.needs}
 
     def _text_cell(self, cell: Cell) -> str:
-        text = prose(_source(cell))
+        text = _OPENING.sub('<p class="opening">', prose(_source(cell)))
         if self.name in challenges():  # a lesson leads to its own one
             text = text.replace(CHALLENGES, f"{CHALLENGES}#cell-ask-{self.name[:2]}")
         return f'<section class="text" id="{_anchor(cell)}">{text}</section>'
@@ -134,6 +142,7 @@ class Lesson:
         kinds += " teaching" * defines_code(source)
         marks = f'class="{kinds}" id="{_anchor(cell)}" data-cell="{number}"'
         marks += ' data-kept="yes"' if KEPT.search(source) else ""
+        marks += ' data-folds-outputs="yes"' if hidden else ""
         return f"<section {marks}>{''.join(parts)}</section>"
 
     def _run(self, number: int, kind: str) -> list[Output]:

@@ -1,18 +1,21 @@
 """The web edition as a reader has it: a folder of files, a web server, and no network beyond."""
 
 import gzip
+import io
 import json
 import re
 import shutil
 import subprocess
 import sys
 import threading
+import zipfile
 from functools import partial
 from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 from browser_support import Watched
+from PIL import Image
 
 from dsviz import Crash
 from dsviz.answers import current
@@ -73,7 +76,7 @@ class AwkwardServer(SimpleHTTPRequestHandler):
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    """Build five lessons and the games, and serve them."""
+    """Build five lessons, the games and a lab, and serve them."""
     if not shutil.which("npm") and not list((ROOT / "build").glob("pyodide-*.tgz")):
         pytest.skip("npm is not installed, so Pyodide can't be fetched: no web edition")
     folder = tmp_path_factory.mktemp("site")
@@ -83,6 +86,7 @@ def site(tmp_path_factory):
         "dsviz.web",
         str(folder),
         *(f"course/{one}" for one in (*LESSONS, *SEARCHED, GAME, ADVERSARY, PRACTICE)),
+        "labs/04-quorum",
     ]
     subprocess.run(command, cwd=ROOT, check=True, timeout=280)
     with ThreadingHTTPServer(("127.0.0.1", 0), partial(AwkwardServer, directory=folder)) as server:
@@ -535,3 +539,59 @@ def test_a_chart_keeps_its_size_on_a_phone_and_scrolls(read):
     assert chart.locator("img").evaluate("it => it.width == it.getAttribute('width')")
     assert chart.evaluate("it => { it.scrollLeft = 200; return it.scrollLeft; }") == 200
     assert page.evaluate("document.documentElement.scrollWidth") <= 390
+
+
+def test_the_text_about_a_result_waits_for_it_and_the_prediction_gets_a_verdict(read):
+    page = read("03-failover")
+    text, place = page.get_by_text("The bars show when"), page.locator("#cell-e1-reveal")
+    assert not text.is_visible()
+    page.emulate_media(media="print")
+    assert text.is_visible()
+    page.emulate_media(media="screen")
+    place.get_by_role("button", name="Show what happens").click()
+    assert text.is_visible()
+    place.locator(".dk-outcome").get_by_text("200 writes").wait_for()  # no second click
+    asked = page.locator("#cell-e1-predict")
+    asked.scroll_into_view_if_needed()
+    for guess, verdict in (("0", "✗ Too low"), ("200", "✓ Correct")):
+        asked.locator("input").fill(guess)
+        asked.get_by_role("button", name="Save prediction").click()
+        place.locator(".dk-verdict", has_text=verdict).wait_for()
+
+
+def test_a_paragraph_keeps_its_distance_from_the_table_above_it(read):
+    page = read("03-failover")
+    gaps = page.locator(".wide:has(table) + p").evaluate_all(
+        """all => all.map(it => it.getBoundingClientRect().top
+            - it.previousElementSibling.firstChild.getBoundingClientRect().bottom)"""
+    )
+    assert min(gaps) >= 16
+
+
+@pytest.mark.parametrize("path", ["course/03-failover", "review/03-failover"])
+def test_a_dark_figure_has_the_background_of_the_page(read, site, path):
+    page = read("03-failover")
+    page.emulate_media(color_scheme="dark")
+    page.goto(f"{site}/{path}.html")
+    figure = page.locator(".picture img[src$='.svg']").first
+    figure.scroll_into_view_if_needed()
+    box = figure.bounding_box()
+    edge = {"x": box["x"] - 4, "y": box["y"] + 8, "width": 7, "height": 1}
+    pixels = Image.open(io.BytesIO(page.screenshot(clip=edge))).convert("RGB")
+    assert pixels.getpixel((6, 0)) == pytest.approx(pixels.getpixel((0, 0)), abs=1)
+
+
+def test_a_lab_leads_to_its_notebook_and_to_a_package_that_runs_it(read, site):
+    page, lab = read("03-failover"), "labs/04-quorum/04-quorum"
+    page.goto(f"{site}/{lab}.html")
+    with page.expect_download(timeout=10_000) as notebook:
+        page.get_by_role("link", name="download this notebook").click(timeout=5000)
+    assert notebook.value.path().read_bytes() == (ROOT / f"{lab}.ipynb").read_bytes()
+    page.get_by_role("link", name="install the course").click()
+    with page.expect_download() as package:
+        page.get_by_role("link", name="Download the course").click()
+    name = package.value.suggested_filename
+    assert f'pip install "./{name}"' in page.get_by_role("article").inner_text()
+    with zipfile.ZipFile(package.value.path()) as wheel:
+        assert f"dsviz/notebooks/{lab}.ipynb" in wheel.namelist()
+        assert not [one for one in wheel.namelist() if "/solutions/" in one]
