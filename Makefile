@@ -40,7 +40,7 @@ endif
 INSIDE = PATH="$$(cd "$(VENV)/bin" && pwd):$$PATH"
 
 .DEFAULT_GOAL := help
-.PHONY: help course test test-extended test-long lint labs matrix notebooks pictures new site bench clean moved
+.PHONY: help course test test-extended test-long lint player labs matrix notebooks pictures new site bench clean moved
 
 help:
 	@echo "make course    first time: sets everything up in $(VENV); then opens the course in JupyterLab"
@@ -48,7 +48,8 @@ help:
 	@echo "               or all tests of one concept, as in LESSON=04-quorum"
 	@echo "make test-extended  runs the tests that make test leaves out; CI runs both"
 	@echo "make test-long both of them, and then the slow tests: ten thousand seeds, the largest searches"
-	@echo "make lint      checks the style of the Python code, and each lesson against the anatomy"
+	@echo "make lint      checks the style of the code, and each lesson against the anatomy"
+	@echo "make player    bundles the player's JavaScript after an edit; needs Node.js"
 	@echo "make labs      regenerates labs/ from solutions/"
 	@echo "make matrix    which check refuses which wrong answer to which lab; stores it for the tests"
 	@echo "make notebooks executes course/ and solutions/ and stores what they show"
@@ -79,6 +80,9 @@ test-long: $(DEV)
 
 lint: $(DEV)
 	@$(INSIDE) PY="$(PY)" bash tests/run.sh lint
+
+player: $(DEV)
+	@bash tests/javascript/run.sh bundle
 
 matrix: $(DEV)
 	@$(INSIDE) "$(PY)" tests/matrix.py $(ARGS)

@@ -18,8 +18,10 @@ __all__ = [
     "Ownership",
     "Position",
     "Queue",
+    "Shadowed",
     "Status",
     "Table",
+    "Tombstone",
     "View",
     "with_label",
 ]
@@ -30,6 +32,14 @@ class Entry(NamedTuple):
 
     text: str
     group: int | str | None = None
+
+
+class Tombstone(Entry):
+    """A cell that marks a deletion. It is drawn dark."""
+
+
+class Shadowed(Entry):
+    """A cell that a newer one hides from readers. It is drawn faint."""
 
 
 def as_entry(value: Any) -> Entry:
@@ -44,7 +54,8 @@ class Log:
     `describe` turns an entry into an `Entry`, or a text. Entries must be replaced, not changed in
     place. `first` is the number of the first entry. `markers` names boundaries by how many entries
     come before them, and the entries after the first `solid` are dashed. `legend` explains colors
-    and dashes. `row` labels the log; by default it is the node's name.
+    and dashes. `row` labels the log; by default it is the node's name. `groups` lists named groups
+    in the order of their colors, so that a key has the same color in every run.
     """
 
     title: str
@@ -55,6 +66,7 @@ class Log:
     solid: int | None = None
     legend: str = ""
     row: str = ""
+    groups: Sequence[str] = ()
 
 
 @dataclass(frozen=True)

@@ -55,6 +55,7 @@ lint() {
     "$PY" -m ruff check . || bad=1
     "$PY" -m ruff format --check . || bad=1
     types || bad=1
+    bash tests/javascript/run.sh check || bad=1
     anatomy || bad=1
     return $bad
 }

@@ -18,11 +18,13 @@ ROOT = Path(__file__).resolve().parent.parent
 # What each part may import, besides its own part. The ground floor lies under everything else.
 GROUND = {
     "columns", "errors", "history", "message", "old_names", "texts", "trace", "transcript", "laws",
-    "views",
+    "views", "_records", "narration",
 }  # fmt: skip
 MAY_IMPORT = {
     "errors": set(),
     "views": set(),
+    "_records": {"trace"},
+    "narration": {"_records", "errors", "trace"},
     "answers": {"answer_file", "options"},
     "answer_file": {"notices", "texts"},
     "notices": set(),

@@ -21,7 +21,8 @@ class Verdict:
 
     `check` is an id, which missions, links and found runs refer to. Where it does not read well,
     `label` is shown instead. `entries` are outlined in the data views from `at` on: each is the
-    label of a row, and the number of a log entry or the text of a cell.
+    label of a row, and the number of a log entry or the text of a cell. `tag` names the
+    failure in a few words, such as "processed twice", for a red label in the cluster.
     """
 
     check: str
@@ -32,6 +33,7 @@ class Verdict:
     operations: tuple[int, ...] = ()
     label: str = ""
     entries: tuple[tuple[str, int | str], ...] = ()
+    tag: str = ""
 
     @property
     def title(self) -> str:

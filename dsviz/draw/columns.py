@@ -16,11 +16,13 @@ from array import array
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from dsviz.draw._failure import stall_threshold
+from dsviz.draw._icons import icon_of
 from dsviz.draw.chips import LINK_FAULTS, chip, end_of, fault_columns, stored_form
 from dsviz.draw.flights import FATES, Flights, tidy
 from dsviz.draw.labels import attribute_text, lines_of, short
 from dsviz.draw.lamps import STEPS, places_of
-from dsviz.draw.theme import kind_styles, role_shapes
+from dsviz.draw.theme import kind_styles
 from dsviz.history import request_text
 from dsviz.trace import Trace
 
@@ -291,21 +293,27 @@ class _Columns:
 
     def finish(self, positions: Mapping | None) -> dict[str, Any]:
         trace = self.trace
-        shapes = role_shapes(trace.nodes.values())
+        labels = {
+            track["node"]: (track["frames"][-1] or {}).get("label", "")
+            for track in trace.views
+            if track["kind"] == "status"
+        }
         styles = kind_styles(self.kinds.items())
         nodes = [
-            {"name": name, "role": role, "shape": shapes[role]}
+            {"name": name, "role": role, "shape": icon_of(role, labels.get(name, ""))}
             for name, role in trace.nodes.items()
         ]
         for node in nodes if positions else ():
             x, y = positions[node["name"]]
             node["x"], node["y"] = round(x, 4), round(y, 4)
+        speed = pace(self.flights, self._busy_until())
         return {
             "name": trace.name,
             "seed": trace.seed,
             "duration": tidy(trace.duration),
             "events": len(trace),
-            "pace": pace(self.flights, self._busy_until()),
+            "pace": speed,
+            "stall": stall_threshold(self.ops, speed),
             "nodes": nodes,
             "edges": self._edges(),
             "kinds": [

@@ -68,7 +68,7 @@ def _row(sheet: Sheet, row: Row, left: float, y: float, step: float, right: floa
         if cell is None:
             sheet.box(box, radius=4, edge="line", dash=(2, 2))
             continue
-        text, tag, color = cell
+        text, tag, color = cell[:3]
         fill = sheet.mix("background", KIND_COLOURS[color], 0.2) if color >= 0 else "fill_node"
         edge, width = ("violated", 2.6) if i in row["bad"] else ("edge", 1.0)
         dash = (3, 2) if i >= row.get("solid", math.inf) else ()

@@ -17,14 +17,9 @@ from dsviz.trace import Trace
 
 _WIDGETS = Path(__file__).parent.parent / "widgets"
 
-PLAYER_PARTS = (
-    "helpers", "icons", "canvas", "geometry", "run", "tip", "links", "swarm", "pills", "echoes",
-    "messages", "nodes", "timers", "pointer", "stage", "diagram", "spacetime", "lanes", "chips",
-    "lamps", "axis", "menu", "head", "legend", "sentences", "caption", "controls", "tasks", "foot",
-    "result", "data", "panel", "guide", "playback", "surroundings", "view", "entry",
-)  # fmt: skip
+PLAYER_PARTS = tuple(sorted(file.stem for file in (_WIDGETS / "player_parts").glob("*.js")))
 
-PLAYER_STYLES = (_WIDGETS / "player.css", _WIDGETS / "views.css")
+PLAYER_STYLES = (_WIDGETS / "player.css", _WIDGETS / "views.css", _WIDGETS / "story.css")
 
 _PAGE = """<!doctype html>
 <html lang="en">
@@ -56,12 +51,9 @@ mount(document.getElementById("player"), JSON.parse(document.getElementById("run
 def player_script() -> str:
     """Return the player's JavaScript: ``mount``, and the widget as its default export.
 
-    One module made of parts, put together in this order and not by a bundler, so that an installed
-    package, a notebook and a saved page all run the same text. No part imports another.
+    It is the bundle that ``make player`` builds from the modules in ``player_parts``.
     """
-    parts = (_WIDGETS / "player_parts" / f"{part}.js" for part in PLAYER_PARTS)
-    files = (_WIDGETS / "asking.js", *parts)
-    return "\n".join(file.read_text(encoding="utf-8") for file in files)
+    return (_WIDGETS / "player.bundle.js").read_text(encoding="utf-8")
 
 
 def to_html(

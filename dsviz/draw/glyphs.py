@@ -23,7 +23,7 @@ CORNERS = {
 
 def node_path(shape: str, x: float, y: float, radius: float) -> Path:
     """Return the outline of a node: shapes differ in form and look equally large."""
-    if shape == "circle":
+    if shape == "circle" or shape not in (*CORNERS, "square", "diamond"):
         return circle(x, y, radius)
     if shape == "square":
         half = radius * 0.94

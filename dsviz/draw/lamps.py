@@ -6,6 +6,7 @@ from array import array
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from dsviz.draw._failure import marks_of
 from dsviz.draw.flights import tidy
 from dsviz.trace import Trace
 
@@ -29,7 +30,11 @@ def places_of(trace: Trace, made: Mapping[str, Any], verdicts: Iterable[Any]) ->
         step_of = {seq: step for step, seq in enumerate(stops) if seq in wanted}
         step_of |= _through_causes(trace, stops, wanted - step_of.keys())
     operation = {op: row for row, op in enumerate(made["ops"]["id"])}
-    return [_verdict(verdict, made["steps"]["t"], step_of, operation) for verdict in verdicts]
+    shown = [_verdict(verdict, made["steps"]["t"], step_of, operation) for verdict in verdicts]
+    for verdict, lamp in zip(verdicts, shown, strict=True):
+        if lamp["status"] == "violated":
+            lamp["marks"] = marks_of(trace, made, verdict, lamp["at"])
+    return shown
 
 
 def _through_causes(trace: Trace, stops: list[int], wanted: set[int]) -> dict[int, int]:

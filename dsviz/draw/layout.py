@@ -22,6 +22,7 @@ Position = tuple[float, float]
 ROLE_ORDER = {
     "client": 0, "producer": 0, "coordinator": 1, "router": 1, "balancer": 1, "broker": 1,
     "topic": 0, "topic partition": 1, "log": 1, "replica": 3, "stand-in": 4, "output": 4,
+    "monitor": 5,
 }  # fmt: skip
 OTHER_ROLES = 2
 

@@ -11,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from dsviz.draw._icons import ICON_OF_WORD, icon_of
+
 TOKENS: dict[str, dict[str, str]] = {
     "light": {
         "background": "#ffffff",
@@ -30,6 +32,8 @@ TOKENS: dict[str, dict[str, str]] = {
         "fill_active": "#e3effb",
         "fill_changed": "#fdf0e6",
         "fill_alarm": "#fff4ec",
+        "side_one": "#fdf1d8",
+        "side_other": "#e6f0fc",
         "shadow": "#1d243333",
     },
     "dark": {
@@ -50,6 +54,8 @@ TOKENS: dict[str, dict[str, str]] = {
         "fill_active": "#17304b",
         "fill_changed": "#3a2a1e",
         "fill_alarm": "#33231a",
+        "side_one": "#352c15",
+        "side_other": "#182a40",
         "shadow": "#00000099",
     },
 }
@@ -68,8 +74,8 @@ MEANINGS: dict[str, str] = {
     "unknown": "amber",
 }
 
-#: The shape of a node tells its role; a role not named here takes the next free of the others.
-ROLE_SHAPES: dict[str, str] = {"client": "diamond", "coordinator": "square", "replica": "circle"}
+#: The icon of a node tells its role. `glyphs.node_path` also draws plain shapes, such as these.
+ROLE_SHAPES: dict[str, str] = ICON_OF_WORD
 OTHER_SHAPES = ("hexagon", "octagon", "triangle", "pentagon")
 
 #: Message kinds take these colours in the order in which they first appear; a reply is dashed and
@@ -132,14 +138,8 @@ def kind_styles(kinds: Iterable[tuple[str, str | bool]]) -> dict[str, KindStyle]
 
 
 def role_shapes(roles: Iterable[str]) -> dict[str, str]:
-    """Map each role to a shape, in the order given."""
-    shapes: dict[str, str] = {}
-    free = list(OTHER_SHAPES)
-    for role in roles:
-        if role not in shapes:
-            known = ROLE_SHAPES.get(role)
-            shapes[role] = known or (free.pop(0) if free else "circle")
-    return shapes
+    """Map each role to its icon."""
+    return {role: icon_of(role) for role in roles}
 
 
 def contrast(one: str, other: str) -> float:

@@ -1,7 +1,8 @@
 """A data view at one moment, as plain data: rows of cells, which the player and the stills draw.
 
 A row has a `label`, `cells`, and perhaps a `note`. A cell is ``[text, tag, color]``: the tag names
-its group where the text does not, and the color is a number from 0, or -1 for none.
+its group where the text does not, and the color is a number from 0, or -1 for none. A
+tombstone or a shadowed cell has its style as a fourth item.
 """
 
 from __future__ import annotations
@@ -36,15 +37,21 @@ class Colors:
 
     def cell(self, value: Any) -> list[Any]:
         """Return a value as a cell."""
-        text, group = views.as_entry(value)
+        text, group = entry = views.as_entry(value)
         named = group is None or (isinstance(group, str) and group in str(text))
-        return [str(text), "" if named else str(group), self.of(group)]
+        return [str(text), "" if named else str(group), self.of(group), *_style(entry)]
+
+
+def _style(entry: views.Entry) -> list[str]:
+    styled = isinstance(entry, views.Tombstone | views.Shadowed)
+    return ["tombstone" if isinstance(entry, views.Tombstone) else "shadowed"] if styled else []
 
 
 def frame_of(view: views.View, node: str, colors: Colors) -> Frame:
     """Return what there is to draw of a view. Raises TypeError for anything that is not one."""
     match view:
         case views.Log():
+            colors._known |= {group: number for number, group in enumerate(view.groups)}
             markers = [[str(label), int(count)] for label, count in view.markers.items()]
             solid = len(view.entries) if view.solid is None else int(view.solid)
             about = {"first": int(view.first), "legend": str(view.legend)}
@@ -95,7 +102,7 @@ def _table(view: views.Table, node: str, colors: Colors) -> Frame:
 def _ownership(view: views.Ownership, colors: Colors) -> Frame:
     owners = {str(owner): list(items) for owner, items in view.owners.items()}
     if view.ring is None:
-        cells = {o: [views.Entry(str(one), o) for one in items] for o, items in owners.items()}
+        cells = {o: [_owned(one, o) for one in items] for o, items in owners.items()}
         return {"rows": [_row(owner, own, colors) for owner, own in cells.items()]}
     points = sorted(
         (one % view.ring / view.ring, o) for o, items in owners.items() for one in items
@@ -109,13 +116,17 @@ def _ownership(view: views.Ownership, colors: Colors) -> Frame:
     return {"rows": rows, "ring": ring}
 
 
+def _owned(item: Any, owner: str) -> views.Entry:
+    return item if isinstance(item, views.Entry) else views.Entry(str(item), owner)
+
+
 def _level(name: str, files: Iterable[Any], colors: Colors) -> dict[str, Any]:
     ranges = [f"{keys[0]}–{keys[-1]}" if len(keys) > 1 else str(keys[0]) for keys in files]
     return _row(str(name), [views.Entry(text, str(name)) for text in ranges], colors)
 
 
 def _row(label: str, values: list[views.Entry], colors: Colors) -> dict[str, Any]:
-    cells = [[value.text, "", colors.of(value.group)] for value in values[:MOST_CELLS]]
+    cells = [[one.text, "", colors.of(one.group), *_style(one)] for one in values[:MOST_CELLS]]
     left_out = len(values) - len(cells)
     note = f"and {left_out:,} more" if left_out else "" if values else "none"
     return {"label": label, "cells": cells, "note": note}

@@ -3,7 +3,7 @@
 const PATIENCE_MS = 2500; // without an answer, after which one is told why
 
 /** Sends messages to the kernel; `tell(text)` says what is the matter, and "" when it is over. */
-class Asking {
+export class Asking {
   constructor(send, tell) {
     Object.assign(this, { send, tell });
   }
@@ -29,7 +29,7 @@ class Asking {
 }
 
 /** Send a message of an anywidget; `done` is called when the kernel has dealt with it. */
-function sendTo(model, message, done) {
+export function sendTo(model, message, done) {
   const status = ({ content }) => content.execution_state === "idle" && done();
   model.send(message, { iopub: { status } });
 }

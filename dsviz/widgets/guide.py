@@ -4,12 +4,16 @@ from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Callable, Container, Iterable
 from typing import Any, NamedTuple
 
+from dsviz import narration
+from dsviz._records import records_in
+from dsviz.draw.columns import columns_of
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Fault
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
 
 
 class Stop(NamedTuple):
@@ -21,13 +25,37 @@ class Stop(NamedTuple):
 
 
 class Guide:
-    """Stops that were written for one run: this scenario, with these faults and this seed."""
+    """Stops that were written for one run: this scenario, with these faults and this seed.
+
+    `run` returns the trace of that run, for a caller that has it at hand.
+    """
 
     def __init__(
-        self, stops: Iterable[Any], scenario: Scenario, faults: Iterable[Fault], seed: int
+        self,
+        stops: Iterable[Any],
+        scenario: Scenario,
+        faults: Iterable[Fault],
+        seed: int,
+        run: Callable[[], Trace] | None = None,
     ) -> None:
-        self.stops = sorted(_checked(stop, scenario.duration) for stop in stops)
+        stops, faults = list(stops), tuple(faults)
+        tied = [stop for stop in stops if isinstance(stop, narration.Stop)]
+        timed = [_checked(stop, scenario.duration) for stop in stops if stop not in tied]
+        self._highlights: dict[Stop, dict[str, list[Any]]] = {}
+        if tied:
+            trace = run() if run else scenario.run(seed, faults, views=True)
+            for at, stop in narration._locate(tied, trace):
+                if (found := _highlighted(stop, trace, at)) is not None:
+                    located = _checked((at, stop.name, stop.text), scenario.duration)
+                    self._highlights[located] = found
+        self.stops = sorted([*timed, *self._highlights])
+        self._untrue = len(stops) - len(self.stops)
         self._scenario, self._faults, self._seed = scenario, Counter(faults), seed
+
+    def _shown(self, stop: Stop) -> dict[str, Any]:
+        """Return a stop as the player takes it."""
+        found = self._highlights.get(stop, {})
+        return stop._asdict() | ({"highlight": found} if any(found.values()) else {})
 
     def of(self, scenario: Scenario | None, faults: Iterable[Fault], seed: int) -> list[Stop]:
         """Return the stops that are true of a run. Two runs are equal until their faults differ."""
@@ -37,6 +65,31 @@ class Guide:
         changed = (own - self._faults) + (self._faults - own)
         until = min((fault.at for fault in changed), default=math.inf)
         return [stop for stop in self.stops if stop.at < until]
+
+
+def _highlighted(stop: narration.Stop, trace: Trace, at: float) -> dict[str, list[Any]] | None:
+    """Sort what a stop highlights by what it is. Returns None if the run lacks any of it."""
+    records = [record for record in records_in(trace) if record.since <= at]
+    known: dict[str, Container[Any]] = {
+        "nodes": trace.nodes,
+        "kinds": {kind["name"] for kind in columns_of(trace)["kinds"]},
+        "rows": {track["row"] for track in trace.views}
+        | {
+            row["label"]
+            for track in trace.views
+            for frame in track["frames"]
+            for row in (frame or {}).get("rows", ())
+        },
+        "texts": {text for record in records for text in record.texts},
+        "cells": {(one.row, key) for one in records for key in (one.number, *one.texts)},
+    }
+    found: dict[str, list[Any]] = {sort: [] for sort in known}
+    for item in stop.highlight:
+        sort = next((sort for sort, names in known.items() if item in names), None)
+        if sort is None:
+            return None
+        found[sort].append(item)
+    return found
 
 
 def _checked(stop: Any, duration: float) -> Stop:

@@ -15,6 +15,7 @@ from dsviz.check.why import Why, why
 from dsviz.draw.chips import chip
 from dsviz.draw.export import page, save
 from dsviz.errors import DsvizError, listed
+from dsviz.narration import Stop
 from dsviz.notices import collected_notices
 from dsviz.sim.faults import Fault, fault_from_dict
 from dsviz.sim.garbage import garbage_later
@@ -40,10 +41,11 @@ class Player(Screen):
     they stay in view beside the controls. What a click does is also a method: `inject`,
     `remove`, `move`, `what_if`, `show`, `close`, `undo`, `redo`, `reset`, `seed`, `why`.
 
-    `stops` make a guided run: each is (ms, name, sentence). The player opens at the first, and a
-    run whose faults differ from the script keeps only the stops before the difference. Without
-    stops or `at`, it opens just before the first violation or fault. Heartbeats are hidden at
-    first, unless `heartbeats` is true.
+    `stops` make a guided run: each is a `dsviz.narration.Stop`, or (ms, name, sentence). The player
+    opens at the first, and a run whose faults differ from the script keeps only the stops before
+    the difference. Without stops or `at`, it opens just before the first violation or fault.
+    Heartbeats are hidden at first, unless `heartbeats` is true. `zoom` is the part of the run,
+    (from, to) in ms, that the time axis shows at first.
 
     Beside the run as scripted, which is future 0, there are as many as are opened: what-if 1, 2
     and so on. Two are compared at a time. Raises DsvizError for a fault that does not fit the
@@ -64,14 +66,16 @@ class Player(Screen):
         checks: Iterable[Callable[[Trace], Any]] | None = None,
         link: str | None = None,
         tasks: Iterable[str] = (),
-        stops: Iterable[tuple[float, str, str]] = (),
+        stops: Iterable[Stop | tuple[float, str, str]] = (),
         heartbeats: bool = False,
+        zoom: tuple[float, float] | None = None,
     ) -> None:
         if not isinstance(scenario, Scenario):
             raise DsvizError(f"scenario={scenario!r} is not a Scenario; for a trace use Player.of")
         self._scenario: Scenario | None = scenario
         self._checks = None if checks is None else tuple(checks)
-        self._runs: Runs | None = Runs(scenario, self._checks)
+        runs = Runs(scenario, self._checks)
+        self._runs: Runs | None = runs
         faults = (faults,) if isinstance(faults, Fault) else faults
         script = scenario.faults if faults is None else tuple(faults)
         branches = Branches(script, seed)
@@ -81,11 +85,19 @@ class Player(Screen):
             branches = Branches(
                 *(opened[k] for k in ("script", "seed", "futures", "shown", "beside"))
             )
-        self._guide = Guide(stops, scenario, script, seed)
+        self._guide = Guide(stops, scenario, script, seed, lambda: runs.of(script, seed).trace)
         if at is None and self._guide.stops:
             at = self._guide.stops[0].at
         look = {"at": at, "speed": speed, "height": height, "lanes": lanes}
         look |= {"heartbeats": True} if heartbeats else {}
+        if zoom is not None:
+            stretch = _a_stretch(zoom)
+            if stretch is None or stretch[0] >= scenario.duration:
+                raise DsvizError(
+                    f"zoom={zoom!r} must be two times, (from, to), within the "
+                    f"{scenario.duration:,g} ms of the run"
+                )
+            look["zoom"] = stretch
         self._prepare(branches, title or scenario.name, list(scenario.nodes), look)
         self._rerun()
         self._open()

@@ -164,6 +164,7 @@ class Screen(anywidget.AnyWidget):
                 "names": names,
                 "lamps": lamps,
                 "stops": [self._stops(number) for number, _ in looks],
+                "untrue": self._guide._untrue if self._guide else 0,
                 "why": self._why,
                 "links": [self._link(*look) for look in looks] if self._scenario else [],
             }
@@ -172,7 +173,7 @@ class Screen(anywidget.AnyWidget):
 
     def _stops(self, future: int) -> list[dict[str, Any]]:
         run = self._scenario, self._branches.all[future], self._branches.now.seed
-        return [stop._asdict() for stop in self._guide.of(*run)] if self._guide else []
+        return [self._guide._shown(stop) for stop in self._guide.of(*run)] if self._guide else []
 
     def _menus(self) -> dict[str, Any]:
         if self._scenario is None:

@@ -185,7 +185,7 @@ def test_verdicts_point_at_steps_and_operations(trace, data):
 
 
 def test_the_page_knows_the_steps_by_the_same_codes():
-    listed = re.search(r"const STEP_WHAT = \[(.*?)\]", player_script(), re.DOTALL)
+    listed = re.search(r"STEP_WHAT=\[(.*?)\]", player_script(), re.DOTALL)
     assert re.findall(r'"([^"]+)"', listed[1]) == list(STEPS)
 
 

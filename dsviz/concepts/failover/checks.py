@@ -51,7 +51,7 @@ def one_leader_acks(trace: Trace) -> Verdict:
         if leader != src:
             text = f"{src} acknowledged a write from {client} at {sent:,.0f} ms"
             text += f", although {leader} had been the leader since {since:,.0f} ms."
-            return Verdict(name, "violated", text, time, (seq,))
+            return Verdict(name, "violated", text, time, (seq,), tag="old leader still acks")
     return Verdict(name, "ok", "No old leader acknowledged a write after a failover.")
 
 

@@ -82,7 +82,8 @@ def tokens_never_decrease(trace: Trace) -> Verdict:
         if write.data.token < highest:
             text = f"The storage accepted a write from {write.data.src}, whose lease had expired."
             cell = (("storage", number),)
-            return Verdict(name, "violated", text, write.time, (write.seq,), entries=cell)
+            tag = f"accepted {write.data.src}'s write after its lease expired"
+            return Verdict(name, "violated", text, write.time, (write.seq,), entries=cell, tag=tag)
         highest = write.data.token
     return Verdict(name, "ok", "The storage accepted writes only in the order of their leases.")
 

@@ -1,9 +1,21 @@
 // ---- Time axis: faults as chips, ticks, what clients saw, verdict lamps -------------------------
 
+import { Surface, fitted, ruler, textWidth } from "./canvas.js";
+import { CHIP_ROW, Chips } from "./chips.js";
+import { operationColour } from "./diagram.js";
+import { keepsSecret, sinceOf } from "./failure.js";
+import { FINE, FONT, clamp, h, moveTo, ms, roundStep } from "./helpers.js";
+import { drawBadge, drawIcon } from "./icons.js";
+import { Lamps, titleOf } from "./lamps.js";
+import { Lanes } from "./lanes.js";
+import { byName } from "./run.js";
+import { Tip } from "./tip.js";
+
 const CLIENT_ROW = 15;
 const TOLD_MS = 1000; // how long a moment stands for screen readers while a run plays
 
-class Axis {
+export class Axis {
+  /** It stands before the element `parent`, in the row of controls. */
   constructor(player, parent) {
     this.player = player;
     this.box = h("div", { class: "ds-axis", role: "group", "aria-label": "Time axis" });
@@ -15,7 +27,7 @@ class Axis {
     this.box.append(this.moment, this.range);
     this.chips = new Chips(this);
     this.lamps = new Lamps(this);
-    parent.append(this.box);
+    parent.before(this.box);
     this.lanes = new Lanes(this);
     this.range.addEventListener("input", () => {
       player.pause();
@@ -31,18 +43,23 @@ class Axis {
   setRuns() {
     const { run, other } = this.player;
     this.version = (this.version ?? 0) + 1;
-    this.range.max = run.duration;
+    [this.range.min, this.range.max] = this.player.stretch;
     const clients = run.partial ? [...run.ops.client, ...other.ops.client] : run.ops.client;
     this.clients = [...new Set(clients)].sort((a, b) => byName(run, a, b));
     this.lanes.setRun(run);
-    this.gutter = this.gutterFor(run);
     this.chips.build();
     this.lamps.build();
     this.arrange();
   }
 
+  /** Until Inspect is open, the axis has only the faults, the stops and the time. */
+  get compact() {
+    return !this.player.inspecting;
+  }
+
   /** Room left of the axis for the names of its rows. */
   gutterFor(run) {
+    if (this.compact) return 14;
     ruler.font = `400 12px ${FONT}`;
     const rows = [...this.clients, ...this.lanes.rows.map((row) => row.node)];
     const names = [...run.verdicts.map((v) => `${titleOf(v)}______`), ...rows.map((i) => run.names[i]), "time, ms"];
@@ -50,16 +67,17 @@ class Axis {
   }
 
   x(t) {
-    return this.gutter + (t / this.player.run.duration) * (this.width - this.gutter - 22);
+    const share = clamp((t - this.from) / (this.to - this.from), 0, 1);
+    return this.gutter + share * (this.width - this.gutter - 22);
   }
 
   timeAt(x) {
-    return clamp(((x - this.gutter) / (this.width - this.gutter - 22)) * this.player.run.duration, 0, this.player.run.duration);
+    return this.from + clamp((x - this.gutter) / (this.width - this.gutter - 22), 0, 1) * (this.to - this.from);
   }
 
   /** The moment at x without digits that a hand cannot aim at. */
   roundTime(x) {
-    const px = this.player.run.duration / (this.width - this.gutter - 22);
+    const px = (this.to - this.from) / (this.width - this.gutter - 22);
     const step = roundStep(px);
     return this.player.tidy(Math.round(this.timeAt(x) / step) * step);
   }
@@ -67,12 +85,15 @@ class Axis {
   /** Stack the chips and set the rows' places; done when the runs or the width change. */
   arrange() {
     this.gutter = this.gutterFor(this.player.run);
-    this.width = this.player.sizes.width;
+    this.width = this.player.sizes.axis;
+    [this.from, this.to] = this.player.stretch;
+    this.chipsTop = this.compact ? 0 : 6;
     this.chips.arrange();
-    this.line = 6 + this.chips.rows * CHIP_ROW + 12;
-    this.opsTop = this.line + 24 + this.player.guide.arrange(this.line + 22);
+    this.line = this.chipsTop + this.chips.rows * CHIP_ROW + 12;
+    this.opsTop = this.line + 24 + this.player.guide.arrange(this.line + (this.compact ? -11 : 22));
     this.lanesTop = this.opsTop + this.clients.length * CLIENT_ROW;
-    this.height = this.lamps.arrange(this.lanesTop + this.lanes.height + 6) + 6;
+    this.height = this.compact ? this.line + 15 : this.lamps.arrange(this.lanesTop + this.lanes.height + 6) + 6;
+    this.box.style.height = `${this.height}px`;
     Object.assign(this.range.style, {
       left: `${this.gutter - 7}px`, width: `${this.width - this.gutter - 22 + 14}px`, top: `${this.line - 10}px`,
     });
@@ -83,7 +104,7 @@ class Axis {
     const { player } = this;
     this.c = player.colours;
     const { marked } = player;
-    const key = `${player.look} ${this.version} ${this.width} ${marked.verdict} ${[...marked.ops]} ${player.view.parting?.t}`;
+    const key = `${player.look} ${this.version} ${this.width} ${marked.verdict} ${[...marked.ops]} ${player.view.parting?.t} ${this.compact} ${this.shownViolations().length}`;
     this.show(t);
     if (key !== this.key) this.paint(key);
   }
@@ -93,6 +114,11 @@ class Axis {
     this.moment.style.height = `${this.height - this.line + 10}px`;
     this.moment.style.top = `${this.line - 14}px`;
     this.ctx = this.surface.begin(this.width, this.height, this.c.background);
+    if (this.compact) {
+      this.drawTrack();
+      this.drawStems();
+      return;
+    }
     this.drawSpans();
     this.drawTicks();
     this.drawLine();
@@ -103,13 +129,32 @@ class Axis {
     this.drawParting();
   }
 
+  /** The violations that may be marked on the axis. */
+  shownViolations() {
+    const { player } = this;
+    const onAxis = (verdict) => this.from <= sinceOf(verdict) && sinceOf(verdict) <= this.to;
+    return player.run.verdicts.filter((verdict) => verdict.status === "violated" && onAxis(verdict) && !keepsSecret(player, verdict));
+  }
+
+  /** The compact axis: a track that is tinted while a fault lasts, and red where a check fails. */
+  drawTrack() {
+    const { ctx, c, line } = this;
+    const bar = (from, to, colour, height) => {
+      ctx.fillStyle = colour;
+      ctx.fillRect(this.x(from), line + 1 - height / 2, this.x(to) - this.x(from), height);
+    };
+    for (const { at, ends } of this.player.run.faults) if (ends !== null) bar(at, ends, c.side_one, 16);
+    bar(this.from, this.to, c.edge, 3);
+    for (const verdict of this.shownViolations()) drawBadge(ctx, "cross", this.x(sinceOf(verdict)), line + 1, c.vermilion, c.background, 7);
+  }
+
   /** The moment is an element of its own: while playing, only it moves, and at times the rest. */
   show(t) {
     moveTo(this.moment, "X", this.x(t));
     if (this.player.hurried) return;
     this.range.value = t;
     this.tell(t);
-    this.lamps.update(t);
+    if (!this.compact) this.lamps.update(t);
   }
 
   /** What a screen reader says of the moment: not more often than it can be heard. */
@@ -133,7 +178,7 @@ class Axis {
     const { run, other } = this.player;
     const { stepTimes } = run.partial ? other : run; // much the same, until the rest is there
     const counts = new Uint32Array(Math.ceil(this.width) + 1);
-    for (const t of stepTimes) counts[Math.min(Math.round(this.x(t)), counts.length - 1)] += 1;
+    for (const t of stepTimes) if (this.from <= t && t <= this.to) counts[Math.min(Math.round(this.x(t)), counts.length - 1)] += 1;
     ctx.fillStyle = c.soft;
     ctx.globalAlpha = 0.6;
     counts.forEach((count, x) => {
@@ -146,17 +191,17 @@ class Axis {
 
   drawLine() {
     const { ctx, c } = this;
-    const { duration } = this.player.run;
+    const { from, to } = this;
     const { parting } = this.player.view;
     this.rowName("faults", 21);
     if (!this.player.run.faults.length) this.writeHint();
     this.rowName("time, ms", this.line + 16);
     ctx.fillStyle = c.edge;
-    ctx.fillRect(this.x(0), this.line, this.x(duration) - this.x(0), 2);
+    ctx.fillRect(this.x(from), this.line, this.x(to) - this.x(from), 2);
     ctx.font = `400 11px ${FONT}`;
     ctx.textAlign = "center";
-    const step = roundStep((duration * 70) / (this.width - this.gutter));
-    for (let t = 0; t <= duration + 1e-9; t += step) {
+    const step = roundStep(((to - from) * 70) / (this.width - this.gutter));
+    for (let t = Math.ceil(from / step) * step; t <= to + 1e-9; t += step) {
       ctx.fillStyle = c.edge;
       ctx.fillRect(Math.round(this.x(t)), this.line - 3, 1, 8);
       ctx.fillStyle = c.soft;
@@ -189,7 +234,7 @@ class Axis {
     for (const chip of this.chips.box.children) {
       if (chip.classList.contains("ds-leaving")) continue;
       const x = Math.round(this.x(Number(chip.dataset.at)));
-      const top = 6 + Number(chip.dataset.row) * CHIP_ROW + 20;
+      const top = this.chipsTop + Number(chip.dataset.row) * CHIP_ROW + 20;
       const left = Number(chip.dataset.left);
       const from = Math.max(x, left + 8);
       ctx.beginPath();
@@ -210,10 +255,11 @@ class Axis {
     });
     const place = new Map(this.clients.map((client, i) => [client, i]));
     ops.client.forEach((client, row) => {
+      if (ops.call[row] > this.to || (ops.end[row] ?? Infinity) < this.from) return;
       const y = this.opsTop + place.get(client) * CLIENT_ROW + 4;
       const from = this.x(ops.call[row]);
       const to = this.x(ops.end[row] ?? run.until ?? run.duration);
-      const colour = operationColour(c, ops.status[row]);
+      const colour = operationColour(this.player, row);
       const wide = Math.max(to - from, 3);
       if (this.player.marked.ops.has(row)) this.ring(from, y, wide);
       ctx.beginPath();
@@ -273,7 +319,7 @@ class Axis {
     const box = this.surface.canvas.getBoundingClientRect();
     const [x, y] = [event.clientX - box.left, event.clientY - box.top];
     if (x < this.gutter - 8) return;
-    const lamp = this.lamps.at(y);
+    const lamp = this.compact ? -1 : this.lamps.at(y);
     const operation = this.operationAt(x, y);
     if (operation >= 0 && this.player.live) this.player.askWhy(operation);
     else if (lamp >= 0) this.player.jumpToVerdict(lamp);
@@ -293,12 +339,12 @@ class Axis {
 
   rangeKey(event) {
     const { player } = this;
-    const page = player.run.duration / 20;
+    const page = (this.to - this.from) / 20;
     const act = {
       ArrowLeft: () => player.stepTo(-1), ArrowDown: () => player.stepTo(-1),
       ArrowRight: () => player.stepTo(1), ArrowUp: () => player.stepTo(1),
       PageDown: () => player.seek(player.t - page), PageUp: () => player.seek(player.t + page),
-      Home: () => player.seek(0), End: () => player.seek(player.run.duration),
+      Home: () => player.seek(this.from), End: () => player.seek(this.to),
     }[event.key];
     if (!act) return;
     event.preventDefault();

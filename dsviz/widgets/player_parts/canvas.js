@@ -1,13 +1,16 @@
 // ---- Canvas: text that is measured once, lines by their look, surfaces and layers ------------
 
+import { h } from "./helpers.js";
+import { pixelOf } from "./swarm.js";
+
 const widths = new Map();
 
 /** For measuring text before anything is drawn: it is in no page, so that to set its font does not
     make the browser bring the page's styles up to date. */
-const ruler = document.createElement("canvas").getContext("2d");
+export const ruler = document.createElement("canvas").getContext("2d");
 
 /** Width of a text in px; measured once for each font. */
-function textWidth(ctx, text) {
+export function textWidth(ctx, text) {
   const key = ctx.font + text;
   let width = widths.get(key);
   if (width === undefined) {
@@ -19,7 +22,7 @@ function textWidth(ctx, text) {
 }
 
 /** Shorten a text to `limit` px. */
-function fitted(ctx, text, limit) {
+export function fitted(ctx, text, limit) {
   if (textWidth(ctx, text) <= limit) return text;
   let cut = text.length - 1;
   while (cut > 1 && textWidth(ctx, `${text.slice(0, cut)}…`) > limit) cut -= 1;
@@ -30,7 +33,7 @@ function fitted(ctx, text, limit) {
  * Lines gathered by their look. Without a graphics card, lines of at most 1 px are ten times
  * cheaper than wider ones and best drawn in one stroke; wider ones are best drawn one by one.
  */
-class Strokes {
+export class Strokes {
   constructor() {
     this.looks = new Map();
   }
@@ -74,7 +77,7 @@ class Strokes {
 }
 
 /** A canvas that is as sharp as the screen. One without a label lies on another, for the eye only. */
-class Surface {
+export class Surface {
   constructor(parent, label) {
     this.canvas = h("canvas", label ? { role: "img", "aria-label": label } : { "aria-hidden": "true" });
     this.ctx = this.canvas.getContext("2d", { alpha: !label }); // opaque: cheaper to compose
@@ -103,7 +106,7 @@ class Surface {
 }
 
 /** A picture that is kept, and painted anew only when what it shows has another key. */
-class Layer {
+export class Layer {
   /** One that is read pixel by pixel had better not be kept by a graphics card. */
   constructor({ read = false } = {}) {
     this.canvas = document.createElement("canvas");

@@ -1,30 +1,23 @@
 // ---- The caption: what happens now, in words -----------------------------------------------------
 
-class Caption {
+import { after, h, listed, ms, write } from "./helpers.js";
+import { QUIET_FACTOR } from "./playback.js";
+import { sentencesAt } from "./sentences.js";
+
+export class Caption {
   constructor(player, parent) {
     this.player = player;
-    this.nowText = h("span", { class: "ds-now" });
     this.words = h("span", { class: "ds-words", role: "status", "aria-live": "polite" });
-    this.weather = h("span", { class: "ds-weather" });
-    this.box = h("div", { class: "ds-caption" }, this.nowText, this.words, this.weather);
+    this.box = h("div", { class: "ds-caption" }, this.words);
     parent.append(this.box);
   }
 
-  /** Faults of all links at once have no place in the picture: they stand beside the caption. */
-  showWeather() {
-    const faults = this.player.run.linkFaults(this.player.t).filter((f) => f.src < 0 && f.dst < 0);
-    const text = faults.length ? `every link: ${faults.map(linkWords).join(", ")}` : "";
-    write(this.weather, text);
-  }
-
   show() {
-    this.showWeather();
     const quiet = this.player.playing && !this.player.reduced.matches && this.player.isQuiet();
-    write(this.nowText, ms(this.player.t));
+    write(this.player.bar.now, ms(this.player.t));
     const said = this.player.playing ? this.sayings() : sentencesAt(this.player.run, this.player.t);
     const verdict = this.player.run.verdicts[this.player.marked.verdict];
     const text = verdict && !this.player.playing ? verdict.sentence : quiet ? `Idle, so playing ${QUIET_FACTOR} times faster.` : said.length ? sentenceCase(said, this.player.run) : this.meanwhile();
-    this.box.classList.toggle("ds-long", Boolean(verdict));
     write(this.words, text);
     const errors = this.player.run.errors.filter((e) => e.t <= this.player.t && this.player.run.node(e.node, this.player.t).down);
     const error = errors.at(-1);
@@ -50,14 +43,17 @@ class Caption {
     });
     if (rows.length > 4) parts.push(`${rows.length - 4} more`);
     if (parts.length) return `In flight: ${listed(parts)}.`;
-    if (all.length && t > 0) return "Only hidden messages, such as heartbeats, are in flight.";
-    if (t === 0) return this.player.live ? "Start of the run. Press play, or pick a time and inject a fault." : "Start of the run.";
-    return t >= run.duration ? "End of the run." : "No messages are in flight.";
+    if (t === 0) return this.player.live ? "Start of the run. Press play, or click a node or a link to inject a fault." : "Start of the run.";
+    if (t >= run.duration) return "End of the run.";
+    const times = run.stopsWithout(this.player.hidden);
+    const last = times[after(times, t) - 1];
+    const said = last === undefined ? [] : sentencesAt(run, last);
+    return said.length ? `At ${ms(last)}: ${sentenceCase(said, run)}` : "Nothing has happened yet.";
   }
 }
 
 /** Sentences as one, with a capital unless it begins with the name of a node or of a message. */
-function sentenceCase(sentences, run) {
+export function sentenceCase(sentences, run) {
   const joined = sentences.slice(0, 3).join("; ");
   const [first] = joined.split(/[\s:,]/);
   const named = run && (run.names.includes(first) || run.kinds.some((kind) => kind.name === first));

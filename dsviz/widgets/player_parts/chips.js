@@ -1,13 +1,17 @@
 // ---- Faults as chips above the time axis -------------------------------------------------------
 
-const CHIP_ROW = 25;
+import { ruler, textWidth } from "./canvas.js";
+import { FONT, clamp, fillWith, h, ms } from "./helpers.js";
+import { icon } from "./icons.js";
+
+export const CHIP_ROW = 25;
 const ASTRAY = 40; // px from its time, at which a chip is too far from it
 const CHIP_ROWS = 3; // further chips stand beside, not above: the axis must stay low
 const CHIP_WORDS = 280; // px at most, and
 const CHIP_GAP = 4; // px before them, as in the style sheet
 const REST_MS = 250; // without a key pressed, after which a chip is where it was to be moved
 
-class Chips {
+export class Chips {
   constructor(axis) {
     this.axis = axis;
     this.box = h("div", { class: "ds-chips" });
@@ -38,7 +42,7 @@ class Chips {
     chips.forEach((chip, i) => {
       const { left, row } = places[i];
       chip.classList.toggle("ds-brief", brief.has(i));
-      Object.assign(chip.style, { left: `${left}px`, top: `${6 + row * CHIP_ROW}px` });
+      Object.assign(chip.style, { left: `${left}px`, top: `${this.axis.chipsTop + row * CHIP_ROW}px` });
       Object.assign(chip.dataset, { row, left, width: widths[i] });
     });
   }
@@ -81,10 +85,10 @@ class Chips {
   /** Each chip's place at its time, in the first free row; where none is free, to the right of it.
       Those in `turned` end at their time, if there is room before it. */
   placesFor(times, widths, turned) {
-    const ends = Array(CHIP_ROWS).fill(-Infinity);
+    const ends = Array(this.axis.compact ? 1 : CHIP_ROWS).fill(-Infinity);
     return times.map((at, i) => {
-      const last = this.axis.width - widths[i] - 8;
-      let wanted = clamp(this.axis.x(at) - 11, 8, last);
+      const last = this.axis.width - widths[i] - 2;
+      let wanted = clamp(this.axis.x(at) - 11, 2, last);
       let row = ends.findIndex((end) => wanted > end + 4);
       const before = this.axis.x(at) + 11 - widths[i];
       if (turned.has(i) && before > 8 && ends.some((end) => before > end + 4)) {
@@ -102,7 +106,8 @@ class Chips {
     const { run, view, live: editable } = this.axis.player;
     const focused = document.activeElement?.closest?.(".ds-chip");
     const had = focused && this.box.contains(focused) ? focused.dataset.index : null;
-    const shown = run.faults.filter((fault) => !run.isIdle(fault));
+    const [from, to] = this.axis.player.stretch;
+    const shown = run.faults.filter((fault) => !run.isIdle(fault) && from <= fault.at && fault.at <= to);
     const chips = fillWith(this.box, shown.map((fault) => [
       JSON.stringify([fault, editable]), () => this.chip(fault, editable, view.icons[fault.what] ?? "error"),
     ]));
@@ -122,7 +127,7 @@ class Chips {
     grip.addEventListener("keydown", (event) => this.chipKey(event, fault, editable));
     grip.addEventListener("click", () => this.axis.player.goTo(fault.at));
     if (editable) {
-      const off = h("button", { type: "button", class: "ds-off", "aria-label": `Remove: ${fault.text}` }, icon("cross"));
+      const off = h("button", { type: "button", class: "ds-off", "aria-label": `Remove: ${fault.text}`, title: "Remove this fault" }, icon("trash"));
       off.addEventListener("click", () => this.change("remove", fault));
       chip.append(off);
       grip.addEventListener("pointerdown", (event) => this.drag(event, chip, fault));

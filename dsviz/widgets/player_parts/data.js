@@ -1,30 +1,37 @@
 // ---- Data views at one moment, as sections of rows. dsviz/draw/data.py does the same for stills ----
 
-/** A section for each kind and title. A log shows at most `places` entries. */
-function sectionsAt(run, t, places) {
-  const offending = run.verdicts.filter((v) => v.status === "violated" && v.at <= t).flatMap((v) => v.entries ?? []);
+import { COARSE, after } from "./helpers.js";
+
+/** A section for each kind and title. A log shows at most `places` entries, among them those that `highlight` names. */
+export function sectionsAt(run, t, places, violations = [], highlight = undefined) {
+  const offending = violations.flatMap((verdict) => [...(verdict.entries ?? []), ...(verdict.marks?.entries ?? [])]);
+  const lost = violations.flatMap((verdict) => verdict.marks?.lost ?? []).filter(({ since }) => since <= t);
   const groups = new Map();
   for (const track of run.views) {
     const frame = track.frames[after(track.t, t) - 1];
     const key = `${track.kind} ${track.title}`;
     if (frame) groups.set(key, [...(groups.get(key) ?? []), { track, frame }]);
   }
-  return [...groups.values()].filter(([{ track }]) => track.kind !== "position").map((members) => {
+  return [...groups.values()].filter(([{ track }]) => track.kind !== "position").map((members, number) => {
     const [{ track: { kind, title }, frame }] = members;
     const section = kind === "log"
-      ? logSection(members, groups.get(`position ${title}`) ?? [], t, offending, places)
+      ? logSection(members, groups.get(`position ${title}`) ?? [], t, [...offending, ...(highlight?.cells ?? [])], highlight?.texts ?? [], places)
       : { ...frame, rows: members.flatMap(({ track, frame: { rows } }) => rows.map((row) => ({ ...row, node: track.node }))) };
-    return { ...section, kind, title, rows: section.rows.map((row) => ({ ...row, bad: badCells(row, offending) })) };
+    const rows = section.rows.map((row) => ({ ...row, bad: cellsNamed(row, offending) }));
+    // A record that no view ever showed is listed under the first one.
+    const ghosts = lost.filter((ghost) => (ghost.kind ? ghost.kind === kind && ghost.title === title : !number));
+    return { ...section, kind, title, rows, lost: ghosts.map(({ text }) => text) };
   });
 }
 
-/** Of long logs, the entries that matter most: offending ones, those at markers, and the newest. */
-function logSection(members, positions, t, offending, most) {
+/** Of long logs, the entries that matter most: the `named` ones, those with these `texts`, those at markers, and the newest. */
+function logSection(members, positions, t, named, texts, most) {
   const [{ frame: { first, legend } }] = members;
   const markers = members.map((own) => [own, ...positions].filter(({ track }) => track.row === own.track.row).flatMap(({ frame }) => frame.markers));
   const longest = Math.max(...members.map(({ frame }) => frame.length));
   const wanted = [
-    ...offending.filter(([row, key]) => typeof key === "number" && members.some(({ track }) => track.row === row)).map(([, key]) => key - first),
+    ...members.flatMap(({ track, frame }) => [...named.filter(([row]) => row === track.row).map(([, key]) => key), ...texts]
+      .map((key) => (typeof key === "number" ? key - first : track.cells.slice(0, frame.length).findIndex((history) => cellAt(history, t)[0] === key)))),
     longest - 1,
     ...markers.flat().map(([, count]) => count - 1),
     ...members.map(({ frame }) => frame.length - 1),
@@ -35,7 +42,7 @@ function logSection(members, positions, t, offending, most) {
   const rows = members.map(({ track, frame }, i) => ({
     label: track.row,
     node: track.node,
-    cells: below(frame.length).map((p) => track.cells[p].findLast(([since]) => since <= t)[1]),
+    cells: below(frame.length).map((p) => cellAt(track.cells[p], t)),
     numbers: below(frame.length).map((p) => p + first),
     solid: below(frame.solid).length,
     markers: markers[i].map(([name, count]) => [`${name} ${COARSE.format(count)}`, below(count).length]),
@@ -45,7 +52,12 @@ function logSection(members, positions, t, offending, most) {
   return { rows, columns, legend };
 }
 
-function badCells(row, offending) {
-  const keys = offending.filter(([label]) => label === row.label).map(([, key]) => key);
+function cellAt(history, t) {
+  return history.findLast(([since]) => since <= t)[1];
+}
+
+/** The positions of a row's cells that these pairs (row, text or number) name. */
+export function cellsNamed(row, pairs) {
+  const keys = pairs.filter(([label]) => label === row.label).map(([, key]) => key);
   return row.cells.flatMap((cell, i) => (cell && (keys.includes(cell[0]) || keys.includes(row.numbers?.[i])) ? [i] : []));
 }

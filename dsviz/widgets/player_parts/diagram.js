@@ -1,11 +1,20 @@
 // ---- What the space-time diagram shows, painted for a stretch of time -----------------------------
 
+import { Strokes, fitted, textWidth } from "./canvas.js";
+import { keepsSecret } from "./failure.js";
+import { distanceToSegment } from "./geometry.js";
+import { FINE, FONT, clamp, roundStep } from "./helpers.js";
+import { drawBadge, drawIcon } from "./icons.js";
+import { CUT, DELIVERED, LOST, UNDER_WAY } from "./run.js";
+import { MARGIN } from "./spacetime.js";
+import { Pixels, stampOf } from "./swarm.js";
+
 const MANY = 60; // arrows from which on they are written into the pixels
 const BRIEF = { nothing: "–", unknown: "?", failed: "×" }; // outcomes between lanes that stand close
 const NEAR = 6; // px from an arrow that are on it
 const TURNS = 64; // directions of their heads then
 
-class DiagramPainter {
+export class DiagramPainter {
   /** `view` knows where nodes and moments stand: x(node), y(t), from, to and the sizes. */
   constructor(view) {
     this.view = view;
@@ -239,12 +248,12 @@ class DiagramPainter {
 
   drawOperations() {
     const { run, marked } = this.view.player;
-    const { ctx, c } = this;
-    const { client, call, end, status } = run.ops;
+    const { ctx } = this;
+    const { client, call, end } = run.ops;
     client.forEach((node, row) => {
       const until = end[row] ?? run.duration;
       if (call[row] > this.view.to || until < this.view.from) return;
-      const colour = operationColour(c, status[row]);
+      const colour = operationColour(this.view.player, row);
       ctx.fillStyle = colour;
       ctx.globalAlpha = 0.75;
       ctx.fillRect(this.view.x(node) - 2.5, this.view.y(call[row]), 5, this.view.y(until) - this.view.y(call[row]));
@@ -310,12 +319,12 @@ class DiagramPainter {
 }
 
 /** How far apart the times beside the diagram are when it shows so many ms. */
-function tickStep(span) {
+export function tickStep(span) {
   return roundStep(span / 7);
 }
 
 /** The head of an arrow that ends at (x, y), in the direction `turn`. */
-function arrowHead(ctx, x, y, turn, size, colour) {
+export function arrowHead(ctx, x, y, turn, size, colour) {
   ctx.beginPath();
   ctx.moveTo(x, y);
   ctx.lineTo(x - size * Math.cos(turn - 0.38), y - size * Math.sin(turn - 0.38));
@@ -333,6 +342,10 @@ function dot(ctx, x, y, colour) {
   ctx.fill();
 }
 
-function operationColour(c, status) {
-  return { ok: c.green, fail: c.vermilion, info: c.amber, open: c.amber }[status];
+/** Green is for an answer that was right and came in time. */
+export function operationColour(player, row) {
+  const { run, colours: c } = player;
+  const wrong = run.verdicts.some((verdict) => verdict.marks?.ops?.includes(row) && !keepsSecret(player, verdict));
+  if (wrong || run.ops.status[row] === "fail") return c.vermilion;
+  return run.ops.status[row] === "ok" && !run.isStalled(row) ? c.green : c.amber;
 }

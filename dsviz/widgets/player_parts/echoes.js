@@ -1,5 +1,9 @@
 // ---- Echoes: at a high speed, where messages went ------------------------------------------------
 
+import { Strokes } from "./canvas.js";
+import { after } from "./helpers.js";
+import { CUT, DELIVERED, LOST } from "./run.js";
+
 const SEEN_S = 0.2; // s of real time for which a message must be under way to be noticed
 const ECHO_S = 0.4; // s for which its way glows otherwise
 const MOST_ECHOES = 4000; // messages that are looked at in a frame
@@ -9,7 +13,7 @@ const MOST_ECHOES = 4000; // messages that are looked at in a frame
  * each link glows for a moment in the colour of what came over it last. A picture that stands still
  * has no echoes: it shows its moment and nothing else.
  */
-class Echoes {
+export class Echoes {
   constructor(stage) {
     this.stage = stage;
   }
@@ -40,16 +44,15 @@ class Echoes {
     for (const { row, age } of this.at(t)) {
       const colour = stage.c[run.kinds[kind[row]].colour];
       const alpha = Math.round(10 * (1 - age)) / 10; // few different looks
-      const from = stage.along(src[row], dst[row], 0);
-      const to = stage.along(src[row], dst[row], stopOf(fate[row]));
-      strokes.line(from.x, from.y, to.x, to.y, { colour, width: 2.5, alpha });
-      if (fate[row] !== DELIVERED) lost.push({ ...to, alpha });
+      const points = stage.routes.path(src[row], dst[row], 0, stopOf(fate[row]));
+      points.slice(1).forEach((to, i) => strokes.line(points[i].x, points[i].y, to.x, to.y, { colour, width: 2.5, alpha }));
+      if (fate[row] !== DELIVERED) lost.push({ ...points.at(-1), alpha });
     }
     return { strokes, lost };
   }
 }
 
 /** How far a message of this fate gets, as a fraction of its way. */
-function stopOf(fate) {
+export function stopOf(fate) {
   return fate === LOST ? 0.6 : fate === CUT ? 0.3 : 1;
 }

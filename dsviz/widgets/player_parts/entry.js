@@ -1,4 +1,13 @@
-// ---- Entry points -------------------------------------------------------------------------------
+// The player: draws one or two runs of a scenario and sends what its viewer clicks to Python.
+//
+// `mount(el, payload, hooks)` works in any page: payload = {runs: [columns], view}, hooks.send
+// takes a message for Python and what to call when it is dealt with (without it faults are inert).
+// The default export is the anywidget.
+// Columns are made by dsviz/draw/columns.py and packed by packing.py, colours by theme.py.
+
+import { sendTo } from "../asking.js";
+import { Run } from "./run.js";
+import { PlayerView } from "./view.js";
 
 /** Show a player in `el`. Returns {update(payload), destroy(), player}. */
 export function mount(el, payload, hooks) {

@@ -1,8 +1,13 @@
 // ---- The foot: outcome table, where futures part, why, and what was done in Python ---------------
 
+import { sentenceCase } from "./caption.js";
+import { copyText, h, listed, ms } from "./helpers.js";
+import { icon, iconButton } from "./icons.js";
+import { titleOf } from "./lamps.js";
+
 const SLOW_MS = 250; // after which the old table is shown to be old: most verdicts come sooner
 
-class Foot {
+export class Foot {
   constructor(player, parent) {
     this.player = player;
     this.table = h("div");

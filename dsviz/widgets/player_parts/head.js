@@ -1,10 +1,12 @@
-// ---- The head: title, seed, the futures as tabs, undo and redo -----------------------------------
+// ---- Under Inspect: the seed, the futures as tabs, redo and reset --------------------------------
 
-class Head {
+import { fillWith, h, ms, write } from "./helpers.js";
+import { iconButton } from "./icons.js";
+
+export class Head {
   constructor(player, parent) {
     this.player = player;
     const send = (message) => player.send(message);
-    this.title = h("span", { class: "ds-title" });
     this.about = h("span", { class: "ds-soft" });
     this.seedBox = h("input", { type: "number", step: "1", "aria-label": "Seed" });
     const reseed = () => {
@@ -18,7 +20,6 @@ class Head {
     });
     this.seedLabel = h("label", {}, "seed", this.seedBox);
     this.tabs = h("div", { class: "ds-tabs", role: "tablist", "aria-label": "Runs" });
-    this.undoButton = iconButton("undo", "Undo the last change", () => send({ do: "undo" }));
     this.redoButton = iconButton("redo", "Redo", () => send({ do: "redo" }));
     this.resetButton = iconButton("reset", "Reset to the original run", () => send({ do: "reset" }));
     this.whatIfButton = h("button", {
@@ -26,8 +27,8 @@ class Head {
       onclick: () => send({ do: "what if" }),
     }, "+ what if");
     this.closeButton = iconButton("cross", "Close this what-if run", () => send({ do: "close", future: player.looking }));
-    this.edits = h("span", { class: "ds-tabs", style: "gap:4px" }, this.closeButton, this.undoButton, this.redoButton, this.resetButton);
-    this.box = h("div", { class: "ds-head" }, this.title, this.seedLabel, this.about, h("span", { class: "ds-space" }),
+    this.edits = h("span", { class: "ds-tabs", style: "gap:4px" }, this.closeButton, this.redoButton, this.resetButton);
+    this.box = h("div", { class: "ds-head" }, this.seedLabel, this.about, h("span", { class: "ds-space" }),
       h("div", { class: "ds-futures" }, this.tabs, this.whatIfButton, this.edits),
     );
     parent.append(this.box);
@@ -35,8 +36,6 @@ class Head {
 
   fill() {
     const { view, run, live } = this.player;
-    write(this.title, view.title);
-    this.player.root.setAttribute("aria-label", `Player: ${view.title}`);
     this.seedBox.value = run.seed;
     this.seedBox.disabled = !live;
     write(this.about, `${ms(run.duration)} · ${run.events.toLocaleString("en")} events`);
@@ -45,7 +44,6 @@ class Head {
     if (had !== null) (this.tabs.querySelector(`[data-number="${had}"]`) ?? this.tabs.firstChild)?.focus({ preventScroll: true });
     this.whatIfButton.hidden = !live;
     this.edits.hidden = !live;
-    this.undoButton.disabled = !view.undo;
     this.redoButton.disabled = !view.redo;
     this.resetButton.disabled = !(view.tabs ?? []).length;
     this.closeButton.disabled = !this.player.looking;

@@ -1,17 +1,10 @@
-// The player: draws one or two runs of a scenario and sends what its viewer clicks to Python.
-//
-// `mount(el, payload, hooks)` works in any page: payload = {runs: [columns], view}, hooks.send
-// takes a message for Python and what to call when it is dealt with (without it faults are inert).
-// The default export is the anywidget.
-// Columns are made by dsviz/draw/columns.py and packed by packing.py, colours by theme.py.
-
 // ---- Small helpers -------------------------------------------------------------------------
 
-const FONT = 'system-ui, -apple-system, "Segoe UI", Roboto, "DejaVu Sans", sans-serif';
-const clamp = (value, low, high) => Math.min(Math.max(value, low), high);
+export const FONT = 'system-ui, -apple-system, "Segoe UI", Roboto, "DejaVu Sans", sans-serif';
+export const clamp = (value, low, high) => Math.min(Math.max(value, low), high);
 
 /** Make an element: h("button", {class: "x", onclick: f}, child, …). */
-function h(tag, attributes = {}, ...children) {
+export function h(tag, attributes = {}, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
     if (value === null || value === undefined || value === false) continue;
@@ -25,12 +18,12 @@ function h(tag, attributes = {}, ...children) {
 }
 
 /** Change what an element says. Where it says that already, the browser must not lay it out anew. */
-function write(element, text) {
+export function write(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
 /** Give a box these children: [key, what makes it] each. One that it has already is left as it is. */
-function fillWith(box, parts) {
+export function fillWith(box, parts) {
   const known = new Map([...box.children].map((child) => [child.key, child]));
   const wanted = parts.map(([key, make]) => known.get(key) ?? Object.assign(make(), { key }));
   for (const child of [...box.children]) if (!wanted.includes(child)) child.remove();
@@ -40,16 +33,16 @@ function fillWith(box, parts) {
   return wanted;
 }
 
-const COARSE = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
-const FINE = new Intl.NumberFormat("en", { maximumFractionDigits: 3 });
+export const COARSE = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
+export const FINE = new Intl.NumberFormat("en", { maximumFractionDigits: 3 });
 
 /** A time as text, as exact as it needs to be: 1,604 ms, 12.4 ms, 0.253 ms. */
-function ms(t) {
+export function ms(t) {
   return `${(Math.abs(t) < 1 ? FINE : COARSE).format(t)} ms`;
 }
 
 /** Move an element along an axis ("X" or "Y") to a whole pixel; most frames move it by none. */
-function moveTo(element, axis, px) {
+export function moveTo(element, axis, px) {
   const ratio = window.devicePixelRatio || 1;
   const place = `translate${axis}(${Math.round(px * ratio) / ratio}px)`;
   if (element.place === place) return;
@@ -57,12 +50,12 @@ function moveTo(element, axis, px) {
   element.style.transform = place;
 }
 
-function listed(words) {
+export function listed(words) {
   return words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
 }
 
 /** First position in a sorted array (of which the first `count` values count) that is greater than x. */
-function after(sorted, x, count = sorted.length) {
+export function after(sorted, x, count = sorted.length) {
   let low = 0;
   let high = count;
   while (low < high) {
@@ -74,13 +67,13 @@ function after(sorted, x, count = sorted.length) {
 }
 
 /** A round step (1, 2, 5 × 10^n) near `value`. */
-function roundStep(value) {
+export function roundStep(value) {
   const power = 10 ** Math.floor(Math.log10(value));
   return [1, 2, 5, 10].map((m) => m * power).find((step) => step >= value * 0.999);
 }
 
 /** Copy to the clipboard, also where the page may not use the clipboard interface. */
-function copyText(text, root) {
+export function copyText(text, root) {
   const fallback = () => {
     const area = h("textarea", { style: "position:absolute;opacity:0" });
     area.value = text;

@@ -1,6 +1,13 @@
 // ---- Icons: paths in a 24 × 24 box, because fonts lack most of these symbols ------------------
 
+import { h } from "./helpers.js";
+
+import NODE_ICONS from "../../draw/node_icons.json" with { type: "json" };
+
 const ICONS = {
+  check: "M5 12.500l4.500 5L19 6.500",
+  chevron: "M6.500 9.500 12 15l5.500-5.500",
+  trash: "M4.500 7h15M9.500 7V4h5v3M6.500 7l1 13h9l1-13",
   cross: "M6 6 18 18M18 6 6 18",
   restart: "M19 12a7 7 0 1 1-2.2-5.1M17.5 2.5v4.8h-4.8",
   bolt: "M13.5 2.5 5 13.5h6L9.5 21.5 19 10h-6.5z",
@@ -41,7 +48,7 @@ const ICONS = {
 };
 const SOLID = new Set(["bolt", "play", "start", "previous", "next"]);
 
-function icon(name) {
+export function icon(name) {
   const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
   svg.setAttribute("viewBox", "0 0 24 24");
   svg.setAttribute("aria-hidden", "true");
@@ -54,10 +61,14 @@ function icon(name) {
 
 const pathCache = new Map();
 
+function pathOf(data) {
+  if (!pathCache.has(data)) pathCache.set(data, new Path2D(data));
+  return pathCache.get(data);
+}
+
 /** Draw an icon on a canvas, centred at (x, y), `size` px wide. */
-function drawIcon(ctx, name, x, y, size, colour, width = 2.6) {
-  if (!pathCache.has(name)) pathCache.set(name, new Path2D(ICONS[name]));
-  const path = pathCache.get(name);
+export function drawIcon(ctx, name, x, y, size, colour, width = 2.6) {
+  const path = pathOf(ICONS[name]);
   ctx.save();
   ctx.translate(x - size / 2, y - size / 2);
   ctx.scale(size / 24, size / 24);
@@ -71,7 +82,7 @@ function drawIcon(ctx, name, x, y, size, colour, width = 2.6) {
 }
 
 /** A round badge with an icon on it. */
-function drawBadge(ctx, name, x, y, fill, ink, radius = 9) {
+export function drawBadge(ctx, name, x, y, fill, ink, radius = 9) {
   ctx.beginPath();
   ctx.arc(x, y, radius, 0, 7);
   ctx.fillStyle = fill;
@@ -82,30 +93,49 @@ function drawBadge(ctx, name, x, y, fill, ink, radius = 9) {
   drawIcon(ctx, name, x, y, radius * 1.3, ink, 3.6);
 }
 
-/** How wide a name may be inside a node: a triangle is narrow where the name stands. */
-function roomInside(shape, r) {
-  return shape === "triangle" ? 1.2 * r - 4 : 2 * r - 7;
+/** The drawing of a role. Pages saved by earlier releases have plain shapes, which become servers. */
+export function nodeIcon(shape) {
+  return NODE_ICONS[shape] ?? NODE_ICONS.server;
 }
 
-/** Trace the outline of a node's shape round (x, y). */
-function shapePath(ctx, shape, x, y, r) {
-  const corners = { triangle: 3, diamond: 4, pentagon: 5, hexagon: 6, octagon: 8 }[shape];
+/** Draw the icon of a role around (x, y). One that is `blank` has no name in it, and more detail. */
+export function drawNodeIcon(ctx, shape, x, y, r, { fill, ring, width, dash = [], detail = ring }, blank = true) {
+  const drawing = nodeIcon(shape);
+  const [outline, lines] = [drawing.outline, `${drawing.detail} ${blank ? drawing.blank : ""}`].map(pathOf);
+  const unit = r / 100;
+  ctx.save();
+  ctx.translate(x, y);
+  ctx.scale(unit, unit);
+  ctx.lineCap = ctx.lineJoin = "round";
+  ctx.fillStyle = fill;
+  ctx.fill(outline);
+  ctx.strokeStyle = detail;
+  ctx.lineWidth = Math.min(width, 1.5) / unit;
+  ctx.stroke(lines);
+  ctx.strokeStyle = ring;
+  ctx.lineWidth = width / unit;
+  ctx.setLineDash(dash.map((px) => px / unit));
+  ctx.stroke(outline);
+  ctx.restore();
+}
+
+/** Trace a plain shape round (x, y). */
+export function shapePath(ctx, shape, x, y, r) {
+  const corners = { triangle: 3, diamond: 4 }[shape];
   ctx.beginPath();
-  if (shape === "square") {
-    ctx.roundRect(x - r * 0.95, y - r * 0.95, r * 1.9, r * 1.9, r * 0.42);
-  } else if (corners) {
-    const grow = shape === "triangle" ? 1.2 : 1.1;
-    for (let i = 0; i < corners; i += 1) {
-      const turn = (2 * Math.PI * i) / corners - Math.PI / 2 + (corners % 4 ? 0 : shape === "octagon" ? Math.PI / 8 : 0);
-      ctx.lineTo(x + r * grow * Math.cos(turn), y + r * grow * Math.sin(turn));
-    }
-    ctx.closePath();
-  } else {
+  if (!corners) {
     ctx.arc(x, y, r, 0, 7);
+    return;
   }
+  const reach = r * (shape === "triangle" ? 1.2 : 1.1);
+  for (let i = 0; i < corners; i += 1) {
+    const turn = (2 * Math.PI * i) / corners - Math.PI / 2;
+    ctx.lineTo(x + reach * Math.cos(turn), y + reach * Math.sin(turn));
+  }
+  ctx.closePath();
 }
 
 /** A button that shows an icon only; `label` is its name. */
-function iconButton(name, label, act) {
+export function iconButton(name, label, act) {
   return h("button", { type: "button", class: "ds-btn ds-iconic", "aria-label": label, title: label, onclick: act }, icon(name));
 }

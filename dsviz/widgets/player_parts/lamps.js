@@ -1,15 +1,21 @@
 // ---- What checks say: a lamp each, its bar along the time axis, and a sentence --------------------
 
+import { ruler, textWidth } from "./canvas.js";
+import { keepsSecret, sinceOf } from "./failure.js";
+import { FONT, h, ms } from "./helpers.js";
+import { shapePath } from "./icons.js";
+import { wrapped } from "./labels.js";
+
 /** The name of a check as a reader sees it. Most have no label, nor do those in older saved pages. */
-function titleOf(verdict) {
+export function titleOf(verdict) {
   return verdict.label || verdict.check;
 }
 
-class Lamps {
+export class Lamps {
   constructor(axis) {
     this.axis = axis;
-    this.buttons = h("div");
-    this.sentences = h("div", { "aria-hidden": "true" }); // the lamps say them too
+    this.buttons = h("div", { class: "ds-expert" });
+    this.sentences = h("div", { class: "ds-expert", "aria-hidden": "true" }); // the lamps say them too
     this.tops = [];
     axis.box.append(this.buttons, this.sentences);
   }
@@ -22,14 +28,12 @@ class Lamps {
     const { player } = this.axis;
     this.buttons.replaceChildren(...this.verdicts.map((verdict, i) =>
       h("button", {
-        type: "button", class: "ds-lamp", title: `${titleOf(verdict)}: ${verdict.sentence}`,
-        "aria-label": `${titleOf(verdict)}: ${verdict.status}. ${verdict.sentence}`,
-        "aria-pressed": "false", onclick: () => player.jumpToVerdict(i),
+        type: "button", class: "ds-lamp", "aria-pressed": "false", onclick: () => player.jumpToVerdict(i),
       }, h("i"), h("span", {}, titleOf(verdict))),
     ));
     this.sentences.replaceChildren(...this.verdicts.map((verdict) => {
       const said = ["violated", "undecided"].includes(verdict.status);
-      const text = (verdict.at === null ? "" : `${ms(verdict.at)}: `) + verdict.sentence;
+      const text = (verdict.at === null ? "" : `${ms(sinceOf(verdict))}: `) + verdict.sentence;
       return h("p", { class: `ds-sentence ds-${verdict.status}`, hidden: !said }, text);
     }));
   }
@@ -50,7 +54,7 @@ class Lamps {
 
   /** A name that is too long for the gutter wraps. */
   nameHeight(verdict) {
-    return 4 + 14 * wrapped([titleOf(verdict)], this.axis.gutter - 42, Infinity, `400 12px ${FONT}`).length;
+    return 4 + 14 * wrapped(titleOf(verdict), this.axis.gutter - 42, `400 12px ${FONT}`).length;
   }
 
   /** On a phone a sentence takes several lines. Elsewhere one, so that a verdict moves nothing. */
@@ -69,7 +73,7 @@ class Lamps {
       const sentence = this.sentences.children[i];
       if (sentence.hidden) return;
       const wide = Math.min(Math.ceil(textWidth(ruler, sentence.textContent)) + 5, width - 32);
-      const left = Math.min(Math.max(this.axis.x(verdict.at ?? 0) - 6, gutter - 2), width - 20 - wide);
+      const left = Math.min(Math.max(this.axis.x(sinceOf(verdict) ?? 0) - 6, gutter - 2), width - 20 - wide);
       Object.assign(sentence.style, { left: `${left}px`, top: `${this.tops[i] + this.nameHeight(verdict) - 1}px`, width: `${wide}px`, whiteSpace: this.linesOf(i) > 1 ? "normal" : "" });
     });
   }
@@ -89,13 +93,17 @@ class Lamps {
         ctx.fillStyle = colour;
         ctx.fillRect(axis.x(from), y, axis.x(to) - axis.x(from), 4);
       };
+      if (keepsSecret(axis.player, verdict) || (verdict.status === "ok" && axis.player.guide.stops.length)) {
+        bar(0, duration, c.line);
+        return;
+      }
       if (verdict.status === "ok") bar(0, duration, c.green);
       if (verdict.status === "undecided") bar(0, duration, c.amber);
       if (verdict.status === "pending") bar(0, duration, c.line);
       if (verdict.status !== "violated") return;
-      bar(0, verdict.at, c.green);
-      bar(verdict.at, duration, c.vermilion);
-      shapePath(ctx, "triangle", axis.x(verdict.at), y + 2, 7);
+      bar(0, sinceOf(verdict), c.green);
+      bar(sinceOf(verdict), duration, c.vermilion);
+      shapePath(ctx, "triangle", axis.x(sinceOf(verdict)), y + 2, 7);
       ctx.fillStyle = c.vermilion;
       ctx.fill();
       ctx.lineWidth = 1.5;
@@ -108,7 +116,14 @@ class Lamps {
   update(t) {
     this.verdicts.forEach((verdict, i) => {
       const lamp = this.buttons.children[i];
-      const state = verdict.status === "violated" && t < verdict.at ? "ok" : verdict.status;
+      const state = verdict.status === "violated" && t < sinceOf(verdict) ? "ok" : verdict.status;
+      const secret = keepsSecret(this.axis.player, verdict);
+      const label = `${titleOf(verdict)}: ${secret ? "holding so far." : `${verdict.status}. ${verdict.sentence}`}`;
+      if (lamp.title !== label) {
+        lamp.title = label;
+        lamp.setAttribute("aria-label", label);
+        this.sentences.children[i].style.visibility = secret ? "hidden" : "";
+      }
       const light = lamp.firstChild;
       if (light.dataset.state !== state) {
         light.dataset.state = state;

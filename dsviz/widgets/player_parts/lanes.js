@@ -1,10 +1,14 @@
 // ---- Lanes: what chosen nodes hold, and what they note, over the whole run ---------------------
 
+import { fitted } from "./canvas.js";
+import { FONT } from "./helpers.js";
+import { STEP_WHAT } from "./run.js";
+
 const LANE = 20; // px of a node's values
 const NOTES = 15; // px more where the node logs something
-const LOGGED = STEP_WHAT.indexOf("log");
+export const LOGGED = STEP_WHAT.indexOf("log");
 
-class Lanes {
+export class Lanes {
   constructor(axis) {
     this.axis = axis;
     this.chosen = new Set(); // names of nodes: they outlive a run

@@ -1,8 +1,11 @@
 // ---- Legend and filter of messages ---------------------------------------------------------------
 
-const HEARTBEATS = ["heartbeat", "heartbeat reply", "beat", "heard", "alive"];
+import { fillWith, h } from "./helpers.js";
+import { icon, nodeIcon } from "./icons.js";
 
-class Legend {
+export const HEARTBEATS = ["heartbeat", "heartbeat reply", "beat", "heard", "alive"];
+
+export class Legend {
   constructor(player, parent) {
     this.player = player;
     this.box = h("div", { class: "ds-signs", hidden: true });
@@ -48,7 +51,7 @@ class Legend {
     const add = (sampled, text, make) => parts.push([[sampled, text], () => h("span", {}, make(), text)]);
     const sample = (name, colour, text) => add(name, text, () => tinted(icon(name), colour));
     const has = (what) => run.spans.what.includes(what);
-    const roles = new Map(run.nodes.map((node) => [node.role, node.shape]));
+    const roles = new Map(run.nodes.map((node, i) => [run.status(i, 0).label || node.role, node.shape]));
     for (const [role, shape] of roles) add(shape, role, () => shapeSample(shape));
     if (run.statuses.some(({ frames }) => frames.some((frame) => frame?.countdown))) sample("clock", "soft", "ring: a timer or lease running down");
     if (has("down")) sample("cross", "vermilion", "down");
@@ -62,7 +65,7 @@ class Legend {
     if (run.skew.ms.some((offset) => offset)) sample("clock", "purple", "clock skew");
     if (run.walls.length) sample("wall", "vermilion", "partition");
     if (run.links.what.includes("cut")) sample("cut", "vermilion", "one-way cut");
-    if (run.shown.t.some((t) => t > 0)) add("changed", "just changed", () => shapeSample("circle", true));
+    if (run.shown.t.some((t) => t > 0)) add("changed", "just changed", () => shapeSample("server", true));
     if (other) {
       add("dot", "only in this run", () => dotSample("teal"));
       add("line", "only in the other run", () => tinted(lineSample([1.5, 3]), "down"));
@@ -101,15 +104,11 @@ function tinted(element, colour) {
 
 /** A node's shape for the legend. */
 function shapeSample(shape, changed = false) {
-  const svg = icon("plus");
-  const outline = {
-    diamond: "M12 2 22 12 12 22 2 12z", square: "M4 4h16v16H4z", circle: "M12 3a9 9 0 1 0 .01 0z",
-    hexagon: "M12 2 20.7 7v10L12 22 3.3 17V7z", octagon: "M8 2h8l6 6v8l-6 6H8l-6-6V8z",
-    triangle: "M12 2 22 20H2z", pentagon: "M12 2 22 9.5 18 21H6L2 9.500z",
-  }[shape];
-  svg.firstChild.setAttribute("d", outline);
-  svg.style.color = "var(--ds-ink)";
-  if (changed) svg.style.strokeWidth = "4";
+  const svg = tinted(icon("plus"), "ink");
+  const { outline, detail, blank } = nodeIcon(shape);
+  svg.setAttribute("viewBox", "-125 -125 250 250");
+  svg.firstChild.setAttribute("d", `${outline} ${detail} ${blank}`);
+  svg.style.strokeWidth = changed ? "36" : "18";
   return svg;
 }
 

@@ -1,6 +1,10 @@
 // ---- Menus: faults for a node, a link, a group ------------------------------------------------
 
-class Menu {
+import { h, ms } from "./helpers.js";
+import { icon } from "./icons.js";
+import { LOGGED } from "./lanes.js";
+
+export class Menu {
   constructor(player) {
     this.player = player;
     this.box = h("div", { class: "ds-menu", role: "dialog", hidden: true });
@@ -26,12 +30,9 @@ class Menu {
     const stage = this.player.stage.box.getBoundingClientRect();
     const button = at.above?.getBoundingClientRect();
     const left = button ? button.left - root.left : stage.left - root.left + at.x;
-    const { scrollTop, scrollHeight } = this.player.root; // it scrolls when it fills the screen
+    const { scrollTop } = this.player.root; // it scrolls when it fills the screen
     const top = scrollTop + (button ? button.top - root.top - this.box.offsetHeight - 8 : stage.top - root.top + at.y);
-    Object.assign(this.box.style, {
-      left: `${clamp(left, 6, root.width - this.box.offsetWidth - 8)}px`,
-      top: `${clamp(top, 6, Math.max(6, scrollHeight - this.box.offsetHeight - 8))}px`,
-    });
+    this.moveTo(left, top);
     this.box.scrollIntoView({ block: "nearest" }); // it may open below the window's end
     this.box.querySelector("select, input, button").focus({ preventScroll: true });
   }
@@ -49,7 +50,7 @@ class Menu {
       this.close();
       return;
     }
-    const stops = [...this.box.querySelectorAll("button, input, select")];
+    const stops = [...this.box.querySelectorAll("button, input, select")].filter((stop) => stop.offsetParent);
     const here = stops.indexOf(document.activeElement);
     if (event.key === "Tab") {
       event.preventDefault();
@@ -94,6 +95,43 @@ class Menu {
     return h("label", {}, field.word, input, field.unit);
   }
 
+  /** The rows of the common faults, and those of the others. */
+  split(entries, row) {
+    return [true, false].map((common) => entries.filter((entry) => Boolean(entry.common) === common).map(row));
+  }
+
+  /** Rows that wait behind a button, unless Inspect is open. */
+  folded(rows) {
+    if (this.player.inspecting || !rows.length) return [h("hr"), ...rows];
+    const more = h("div", { class: "ds-item" }, h("button", {
+      type: "button",
+      onclick: () => {
+        more.replaceWith(...rows);
+        this.moveTo(this.box.offsetLeft, this.box.offsetTop);
+        rows[0].querySelector("button").focus();
+      },
+    }, icon("chevron"), "More faults"));
+    return [h("hr"), more];
+  }
+
+  /** Put the menu as near to a place as it can be inside the player, because a notebook clips what sticks out. */
+  moveTo(left, top) {
+    const { clientWidth, clientHeight, scrollTop } = this.player.root;
+    this.box.style.maxHeight = `${clientHeight - 12}px`;
+    const within = (wanted, most) => `${Math.max(6, Math.min(wanted, most - 8))}px`;
+    Object.assign(this.box.style, { left: within(left, clientWidth - this.box.offsetWidth), top: within(top, scrollTop + clientHeight - this.box.offsetHeight) });
+  }
+
+  /** The way to the same menus for those who do not know that nodes can be clicked. */
+  forFault(opener) {
+    const { player } = this;
+    const choice = (text, onclick) => h("button", { type: "button", class: "ds-btn", onclick }, text);
+    const nodes = this.inOrder().map((node) => choice(player.run.names[node], () => player.openNodeMenu(node, opener)));
+    const partition = h("button", { type: "button", onclick: () => player.openGroupMenu([], { above: opener }, opener) }, icon("wall"), "Partition the network …");
+    const hint = h("p", { class: "ds-soft" }, "You can also click a node or a link in the picture.");
+    this.open("Add a fault", "pick a node", [h("div", { class: "ds-boxes" }, ...nodes), h("div", { class: "ds-item" }, partition), hint], { above: opener }, opener);
+  }
+
   forNode(index, opener) {
     const { player } = this;
     const { run, view, stage } = player;
@@ -101,12 +139,12 @@ class Menu {
     const down = Boolean(run.node(index, player.t).down);
     const entries = view.menus.node.filter((entry) => !entry.when || entry.when === (down ? "down" : "up"));
     const target = (entry) => () => (entry.fault === "PowerLoss" ? { targets: [name] } : { node: name });
-    const items = entries.map((entry) => this.item(entry, target(entry)));
+    const [common, rare] = this.split(entries, (entry) => this.item(entry, target(entry)));
     const alone = view.menus.group.map((entry) => this.item(entry, () => ({ a: [name] })));
     const spot = stage.spots[index];
     const links = this.linkChooser(index, spot);
     const at = { x: spot.x + stage.radius + 10, y: spot.y - stage.radius };
-    this.open(name, `at ${ms(player.now())}`, [...items, h("hr"), ...alone, ...links], at, opener);
+    this.open(name, `at ${ms(player.now())}`, [...common, ...alone, ...this.folded([...rare, ...links])], at, opener);
   }
 
   /** The way to a link's menu by keyboard: choose the other end. */
@@ -129,9 +167,9 @@ class Menu {
       h("option", { value: "1" }, `${names[1]} → ${names[0]}`),
     );
     const target = () => (way.value === "0" ? { src: names[0], dst: names[1] } : { src: names[1], dst: names[0] });
-    const items = view.menus.link.map((entry) => this.item(entry, target));
+    const [common, rare] = this.split(view.menus.link, (entry) => this.item(entry, target));
     const both = view.menus.group.map((entry) => this.item({ ...entry, label: "Cut both ways" }, () => ({ a: [names[0]], b: [names[1]] })));
-    this.open(`${names[0]} – ${names[1]}`, `at ${ms(t)}`, [h("div", { class: "ds-row" }, way), ...items, h("hr"), ...both], at, opener);
+    this.open(`${names[0]} – ${names[1]}`, `at ${ms(t)}`, [h("div", { class: "ds-row" }, way), ...common, ...both, ...this.folded(rare)], at, opener);
   }
 
   /** Choose an operation to be explained: those without an answer first, then what a check names. */

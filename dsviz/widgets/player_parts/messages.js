@@ -1,18 +1,32 @@
 // ---- Messages under way -------------------------------------------------------------------------
 
+import { ruler, textWidth } from "./canvas.js";
+import { Echoes, stopOf } from "./echoes.js";
+import { isFree, placesAround, tracePath } from "./geometry.js";
+import { FONT, clamp } from "./helpers.js";
+import { drawBadge, shapePath } from "./icons.js";
+import { DIMMED } from "./nodes.js";
+import { drawArrow, pointOn } from "./routes.js";
+import { DELIVERED, NODE_DOWN } from "./run.js";
+import { Swarm, pixelOf, stampOf } from "./swarm.js";
+
+const MAX_PILLS = 16; // with more messages in flight, dots: labels would hide the picture
+const PILL_ROOM = 40; // px of the stage's width for each: on a narrow one there are dots earlier
 const MAX_COVER = 0.15; // of the stage, by labels: the same
 const DOT = 11; // px that a dot's picture is wide
 const LOST_DOT = 17; // px that the picture of a lost one is wide
 const MEANT = 8; // dots that have labels because the moment is about them; with more, none has one
-const BESIDE = [[0, -1], [0, 1], [1, 0], [-1, 0], [1, -1], [-1, -1], [1, 1], [-1, 1]]; // a dot
+const PILL_HEIGHT = 19;
+const PILL_FONT = `600 11px ${FONT}`;
+const LABEL_GAPS = [9, 22, 40, 62]; // px from the tip of an arrow to its label
 const TAIL = 0.16; // of a message's way: what a dot's trail shows of it
 
-class MessagePainter {
+export class MessagePainter {
   constructor(stage) {
     this.stage = stage;
     this.swarm = new Swarm();
     this.rows = []; // what is drawn: rows of the run's flights
-    this.ways = new PillWays(stage);
+    this.labels = new Map(); // the boxes of their labels, by row
     this.echoes = new Echoes(stage);
   }
 
@@ -20,53 +34,68 @@ class MessagePainter {
   draw(ctx, t, ground) {
     this.ctx = ctx;
     this.t = t;
-    const { run } = this.stage.player;
+    const { stage } = this;
+    const { run } = stage.player;
     this.linger = run.pace * 0.5;
-    this.ways.refresh();
-    this.crowd = this.collect(run, t) > mostPills(this.stage) || this.cover() > MAX_COVER || this.queue();
+    const most = Math.min(MAX_PILLS, stage.width / PILL_ROOM);
+    this.crowd = this.collect(run, t) > most || this.cover() > MAX_COVER || this.queue();
     const { strokes, lost } = this.echoes.drawn(t);
     if (this.crowd) this.drawSwarm(ground, strokes);
     else {
       ground.show(ctx);
       strokes.draw(ctx);
-      this.drawPills();
     }
+    const messages = (this.crowd ? this.meant() : this.rows).map((row) => this.message(row));
+    for (const message of messages) this.drawArrow(message);
+    for (const [src, dst] of stage.wrongAnswers) drawArrow(ctx, stage.routes, src, dst, 1, { colour: stage.c.vermilion, width: 3 });
     for (const { x, y, alpha } of lost) this.drawCross(x, y, alpha);
-    if (this.crowd) this.labelMeant();
+    this.drawLabels(messages.filter(({ dimmed }) => !dimmed));
   }
 
-  drawPills() {
-    const { marked } = this.stage.player;
-    const messages = this.rows.map((row) => this.message(row));
-    this.drawTrails(messages);
-    // Where labels would overlap, a marked message keeps its own, and then the one that arrives next.
-    const strong = (message) => marked.flights.has(message.row);
-    const taken = [];
-    const labeled = [];
-    for (const message of messages.sort((a, b) => strong(b) - strong(a))) {
-      const half = { x: this.ways.width(message.row) / 2, y: PILL.height / 2 };
-      if (strong(message) || this.ways.free(message.place, half, taken)) {
-        taken.push({ ...message.place, half });
-        labeled.push(message);
-      } else this.drawDot(message);
-    }
-    for (const message of labeled.reverse()) this.drawPill(message, strong(message));
+  drawArrow({ src, dst, progress, place, colour, kind, strong, dimmed, failed, alpha }) {
+    const { ctx } = this;
+    const opacity = alpha * (dimmed ? DIMMED : 1);
+    ctx.globalAlpha = opacity * (failed ? 0.6 : 1);
+    drawArrow(ctx, this.stage.routes, src, dst, progress, { colour, width: strong ? 2.8 : 1.8, dash: kind.dash });
+    ctx.globalAlpha = 1;
+    if (failed) this.drawCross(place.x, place.y, opacity);
   }
 
-  drawDot({ place: { x, y }, colour, kind, failed, alpha }) {
-    if (failed) {
-      this.drawCross(x, y, alpha);
-      return;
+  /** An arrow stays on its link, and only its label gives way. Where there is no room, it has none. */
+  drawLabels(messages) {
+    const { stage, ctx } = this;
+    const tips = messages.flatMap(({ src, dst, progress }) => [1, 0.85, 0.65].map((share) => ({ ...stage.routes.along(src, dst, progress * share), half: { x: 6, y: 6 } })));
+    const taken = [...stage.taken, ...stage.links.marks, ...tips];
+    const before = stage.player.playing ? this.labels : new Map();
+    this.labels = new Map();
+    for (const message of messages.sort((a, b) => b.strong - a.strong)) {
+      const { row, place } = message;
+      const places = placesAround(place, { x: this.width(row) / 2 + 1, y: PILL_HEIGHT / 2 + 1 }, LABEL_GAPS, stage);
+      // A moving label keeps its side for as long as it can, so that it does not flicker.
+      const choice = [before.get(row)?.choice ?? 0, ...places.keys()].find((i) => isFree(places[i], taken, stage));
+      if (choice === undefined) continue;
+      taken.push(places[choice]);
+      this.labels.set(row, { ...places[choice], choice, message });
+      ctx.globalAlpha = 0.6 * message.alpha;
+      ctx.lineWidth = 1;
+      ctx.strokeStyle = message.colour;
+      tracePath(ctx, [place, places[choice]]);
+      ctx.stroke();
     }
-    this.ctx.translate(x, y);
-    this.paintDot(this.ctx, 0, colour, kind.reply);
-    this.ctx.translate(-x, -y);
+    for (const label of this.labels.values()) this.drawPill(label);
+  }
+
+  /** How wide the label of a message is. */
+  width(row) {
+    const { run } = this.stage.player;
+    ruler.font = PILL_FONT;
+    return textWidth(ruler, pillText(ruler, run.text(run.flights.label[row]))) + 16;
   }
 
   /** How much of the stage labels would cover. */
   cover() {
-    const wide = this.rows.reduce((sum, row) => sum + this.ways.width(row), 0);
-    return (wide * PILL.height) / (this.stage.width * this.stage.height);
+    const wide = this.rows.reduce((sum, row) => sum + this.width(row), 0);
+    return (wide * PILL_HEIGHT) / (this.stage.width * this.stage.height);
   }
 
   /** Whether somewhere three or more go the same way, one behind the other, and their labels have no
@@ -80,8 +109,8 @@ class MessagePainter {
     }
     return [...ways.values()].some((rows) => {
       if (rows.length < 3) return false;
-      const [from, to] = [0, 1].map((progress) => this.stage.along(src[rows[0]], dst[rows[0]], progress));
-      const wide = rows.reduce((sum, row) => sum + this.ways.width(row), 0);
+      const [from, to] = [0, 1].map((progress) => this.stage.routes.along(src[rows[0]], dst[rows[0]], progress));
+      const wide = rows.reduce((sum, row) => sum + this.width(row), 0);
       return wide > Math.hypot(to.x - from.x, to.y - from.y);
     });
   }
@@ -91,7 +120,7 @@ class MessagePainter {
   collect(run, t) {
     const { hidden } = this.stage.player;
     const { flights } = run;
-    const shown = run.kinds.map((kind) => !hidden.has(kind.name));
+    const shown = run.kinds.map((kind) => !hidden.has(kind.name) || this.stage.highlight?.kinds.includes(kind.name));
     const { rows } = this;
     rows.length = 0;
     let count = 0;
@@ -129,72 +158,56 @@ class MessagePainter {
     return this.t < ended ? 1 : 1 - clamp((this.t - ended) / this.linger, 0, 1);
   }
 
-  /** Where a message is, or its label, and how it looks. */
+  /** Whether the current stop points at a message: by its kind, and by its ends if the stop names nodes. */
+  highlighted(row) {
+    const { stage } = this;
+    const { flights, kinds } = stage.player.run;
+    const named = stage.highlight?.kinds ?? [];
+    const ends = [flights.src[row], flights.dst[row]].filter((node) => !stage.dims(node)).length;
+    return named.includes(kinds[flights.kind[row]].name) && ends > 0;
+  }
+
+  /** Where a message is, and how it looks. */
   message(row) {
-    const { run } = this.stage.player;
+    const { stage } = this;
+    const { run, marked } = stage.player;
     const { src, dst, kind, label } = run.flights;
     const progress = Math.min(this.progress(row), this.stops(row));
+    const strong = marked.flights.has(row) || this.highlighted(row);
+    const aside = stage.highlight?.kinds.length > 0 || stage.dims(src[row]) || stage.dims(dst[row]);
     return {
-      row, src: src[row], dst: dst[row], progress,
-      place: this.crowd ? this.stage.along(src[row], dst[row], progress) : this.ways.place(row, progress),
+      row, src: src[row], dst: dst[row], progress, strong,
+      dimmed: !strong && aside,
+      place: stage.routes.along(src[row], dst[row], progress),
       failed: this.fails(row),
       kind: run.kinds[kind[row]],
-      colour: this.stage.c[run.kinds[kind[row]].colour],
+      colour: stage.c[run.kinds[kind[row]].colour],
       label: run.text(label[row]),
       alpha: this.alpha(row),
     };
   }
 
-  /** The message at a point of the stage, if any. */
+  /** The message whose label or tip is at a point of the stage, if any. */
   near({ x, y }) {
-    const wide = (row) => (this.crowd ? 12 : this.ways.width(row) / 2);
-    return this.rows.map((row) => this.message(row)).find(({ row, place }) => Math.abs(place.x - x) < wide(row) && Math.abs(place.y - y) < 12);
+    const label = [...this.labels.values()].find((box) => Math.abs(box.x - x) < box.half.x && Math.abs(box.y - y) < box.half.y);
+    return label?.message ?? this.rows.map((row) => this.message(row)).find(({ place }) => Math.hypot(place.x - x, place.y - y) < 12);
   }
 
-  /** The way each message has come; to the goal's border when it is there, beside which its label stands. */
-  drawTrails(messages) {
-    const { marked } = this.stage.player;
-    const strokes = new Strokes();
-    const arriving = [];
-    for (const message of messages) {
-      const { src, dst, place } = message;
-      const look = {
-        colour: message.colour,
-        width: marked.flights.has(message.row) ? 4 : 1.8,
-        alpha: message.alpha * (message.failed ? 0.5 : 0.9),
-        dash: message.kind.dash,
-      };
-      const start = this.stage.along(src, dst, 0);
-      strokes.line(start.x, start.y, place.x, place.y, look);
-      if (message.progress < 1) continue;
-      const goal = this.stage.along(src, dst, 1);
-      strokes.line(place.x, place.y, goal.x, goal.y, look);
-      arriving.push([goal.x, goal.y, Math.atan2(goal.uy, goal.ux), 8, message.colour]);
-    }
-    strokes.draw(this.ctx);
-    for (const head of arriving) arrowHead(this.ctx, ...head);
-  }
-
-  drawPill(message, strong) {
+  drawPill({ x, y, half, message }) {
     const { ctx } = this;
-    const { c } = this.stage;
-    const { x, y } = message.place;
     ctx.globalAlpha = message.alpha;
     ctx.font = PILL_FONT;
-    const text = pillText(ctx, message.label);
-    const width = textWidth(ctx, text) + 16;
     ctx.beginPath();
-    ctx.roundRect(x - width / 2, y - 10, width, 20, 10);
-    ctx.fillStyle = strong ? c.fill_alarm : c.background;
+    ctx.roundRect(x - half.x + 1, y - PILL_HEIGHT / 2, 2 * half.x - 2, PILL_HEIGHT, PILL_HEIGHT / 2);
+    ctx.fillStyle = this.stage.c.background;
     ctx.fill();
-    ctx.lineWidth = strong ? 3 : 1.6;
+    ctx.lineWidth = message.strong ? 2.4 : 1.3;
     ctx.strokeStyle = ctx.fillStyle = message.colour;
     ctx.setLineDash(message.kind.reply ? [5, 2.5] : []);
     ctx.stroke();
     ctx.setLineDash([]);
     ctx.textAlign = "center";
-    ctx.fillText(text, x, y + 4);
-    if (message.failed) this.drawCross(x + width / 2 - 3, y - 9, message.alpha);
+    ctx.fillText(pillText(ctx, message.label), x, y + 4);
     ctx.globalAlpha = 1;
   }
 
@@ -217,14 +230,14 @@ class MessagePainter {
     swarm.begin(ground);
     echoes.write(swarm, ratio);
     rows.forEach((row, i) => {
-      const way = stage.way(src[row], dst[row]);
+      const way = stage.routes.way(src[row], dst[row]);
       const progress = Math.min(this.progress(row), this.stops(row));
-      const tail = Math.max(0, progress - TAIL);
-      const x = (places[2 * i] = ratio * (way.x + way.dx * progress));
-      const y = (places[2 * i + 1] = ratio * (way.y + way.dy * progress));
+      const [head, tail] = [pointOn(way, progress, 3), pointOn(way, Math.max(0, progress - TAIL), 3)];
+      const x = (places[2 * i] = ratio * head.x);
+      const y = (places[2 * i + 1] = ratio * head.y);
       const alpha = this.fails(row) ? 0.5 * this.alpha(row) : 0.9;
       const width = ratio * (marked.flights.has(row) ? 4 : 1);
-      swarm.line(ratio * (way.x + way.dx * tail), ratio * (way.y + way.dy * tail), x, y, width, looks[kind[row]].pixel, alpha);
+      swarm.line(ratio * tail.x, ratio * tail.y, x, y, width, looks[kind[row]].pixel, alpha);
     });
     rows.forEach((row, i) => {
       const failed = this.fails(row);
@@ -234,43 +247,12 @@ class MessagePainter {
     swarm.show(this.ctx);
   }
 
-  /** Dots have no labels, but for those that this moment is about. */
-  labelMeant() {
-    const { marked } = this.stage.player;
-    const taken = [];
-    for (const row of this.meant()) {
-      const message = this.message(row);
-      const half = { x: this.ways.width(row) / 2, y: PILL.height / 2 };
-      const place = this.roomBeside(message.place, half, taken);
-      if (!place) continue;
-      taken.push({ ...place, half });
-      this.ctx.beginPath();
-      this.ctx.moveTo(message.place.x, message.place.y);
-      this.ctx.lineTo(place.x, place.y);
-      this.ctx.lineWidth = 1;
-      this.ctx.strokeStyle = message.colour;
-      this.ctx.stroke();
-      this.drawPill({ ...message, place }, marked.flights.has(row));
-    }
-  }
-
-  /** The nearest place for a label beside a dot that covers nothing else to read, if there is one. */
-  roomBeside(dot, half, taken) {
-    for (const gap of [DOT, 3 * DOT, 6 * DOT]) {
-      for (const [across, down] of BESIDE) {
-        const spot = { x: dot.x + across * (half.x + gap), y: dot.y + down * (half.y + gap) };
-        if (this.ways.free(spot, half, taken)) return spot;
-      }
-    }
-    return null;
-  }
-
-  /** The rows that a verdict or an explanation marks, or that begin or end now. */
+  /** The rows that a verdict, an explanation or a stop marks, or that begin or end now. */
   meant() {
     const { marked, playing, run } = this.stage.player;
     const { sent, ended } = run.flights;
     const now = (row) => !playing && (sent[row] === this.t || ended[row] === this.t);
-    const rows = this.rows.filter((row) => marked.flights.has(row) || now(row));
+    const rows = this.rows.filter((row) => marked.flights.has(row) || now(row) || this.highlighted(row));
     return rows.length > MEANT ? [] : rows;
   }
 
@@ -301,4 +283,15 @@ class MessagePainter {
     ctx.strokeStyle = colour;
     ctx.stroke();
   }
+}
+
+/** What a label says: of a long one, the first words. Its tooltip has the rest. */
+function pillText(ctx, label) {
+  const words = label.split(" ");
+  let text = label;
+  while (words.length > 1 && textWidth(ctx, text) > 150) {
+    words.pop();
+    text = `${words.join(" ")} …`;
+  }
+  return text;
 }

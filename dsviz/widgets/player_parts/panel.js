@@ -1,14 +1,21 @@
-// ---- The data panel: what the nodes hold now, in place of the space-time diagram ------------------
+// ---- The data panel: what the nodes hold now, beside the cluster ----------------------------------
 
-const CELL_PX = 52; // the least width of a log's entry
-const LABEL_PX = 110; // about what a row's label and the padding take
+import { ruler, textWidth } from "./canvas.js";
+import { cellsNamed, sectionsAt } from "./data.js";
+import { violationsAt } from "./failure.js";
+import { FONT, after, clamp, fillWith, h } from "./helpers.js";
+import { longest } from "./labels.js";
+import { remember, remembered } from "./preferences.js";
+
+const LABEL_PX = 84; // about what a row's label and the padding take
+const HEIGHTS = { padding: 20, section: 32, columns: 19, ring: 150, row: 31, marker: 14 }; // px, as in the style sheet
 const GROUP_COLOURS = ["blue", "purple", "teal", "green", "amber"]; // KIND_COLOURS in theme.py
 
-class DataPanel {
+export class DataPanel {
   constructor(player, parent) {
     this.player = player;
-    this.wanted = true; // the viewer has not switched to the diagram
-    this.box = h("div", { class: "ds-data", role: "group", "aria-label": "Data held by the nodes", hidden: true });
+    this.wanted = remembered("data"); // under Inspect, the viewer prefers it to the diagram
+    this.box = h("div", { class: "ds-data", role: "group", tabindex: "0", "aria-label": "Data held by the nodes", hidden: true });
     parent.append(this.box);
     const tab = (text, wanted) => h("button", { type: "button", class: "ds-btn", onclick: () => this.choose(wanted) }, text);
     this.tabs = h("span", { class: "ds-switch", role: "group", "aria-label": "Second panel", hidden: true }, tab("data", true), tab("messages", false));
@@ -16,11 +23,12 @@ class DataPanel {
 
   /** Whether the panel takes the diagram's place. Runs that were saved without views have none. */
   get shown() {
-    return this.wanted && Boolean(this.player.run?.views?.length);
+    return (this.wanted || !this.player.inspecting) && Boolean(this.player.run?.views?.length);
   }
 
   choose(wanted) {
     this.wanted = wanted;
+    remember("data", wanted);
     this.setRun();
     this.player.resized();
     this.player.invalidate();
@@ -29,28 +37,61 @@ class DataPanel {
   setRun() {
     const { run, root } = this.player;
     const tracks = run.views ?? [];
-    const changes = [...tracks.flatMap(({ t, cells = [] }) => [...t, ...cells.flat().map(([since]) => since)]), ...run.spans.from, ...run.spans.to];
+    const cells = tracks.flatMap(({ cells = [] }) => cells.flat());
+    const losses = run.verdicts.flatMap((verdict) => verdict.marks?.lost ?? []).map(({ since }) => since);
+    const changes = [...tracks.flatMap(({ t }) => t), ...cells.map(([since]) => since), ...run.spans.from, ...run.spans.to, ...losses];
     this.changes = Float64Array.from(tracks.length ? changes.filter((t) => t !== null) : []).sort();
+    ruler.font = `400 12px ${FONT}`;
+    const words = longest(cells.flatMap(([, [text]]) => text.split(" ")), 3);
+    this.cellWidth = clamp(Math.max(0, ...words.map((word) => textWidth(ruler, word))) + 10, 36, 110);
     this.key = null;
     this.tabs.hidden = !tracks.length;
     this.box.hidden = !this.shown;
     root.classList.toggle("ds-with-data", this.shown);
     [...this.tabs.children].forEach((tab, i) => tab.setAttribute("aria-pressed", String(this.wanted === (i === 0))));
+    // The first run sets the height, so that a click does not move the picture.
+    if (this.measured !== this.player.runs[0].name) this.height = this.tallest();
+    this.measured = this.player.runs[0].name;
+    root.style.setProperty("--ds-data-height", `${this.height}px`);
+    this.setRoom();
+  }
+
+  /** About how many px the views need, at the fullest of some moments of the run. */
+  tallest() {
+    const { run, guide, stretch: [from, to] } = this.player;
+    const times = [...guide.stops.map(({ at }) => at), ...[0.2, 0.4, 0.6, 0.8, 1].map((share) => from + share * (to - from))];
+    const heightOf = ({ rows, columns, ring, lost }) => HEIGHTS.section + HEIGHTS.columns * Boolean(columns?.length) + HEIGHTS.ring * Boolean(ring?.length)
+      + HEIGHTS.row * (rows.length + Math.ceil(lost.length / 6)) + HEIGHTS.marker * rows.flatMap(({ markers = [] }) => markers).length;
+    return HEIGHTS.padding + Math.max(...times.map((t) => sectionsAt(run, t, 4, violationsAt(this.player, t)).reduce((sum, section) => sum + heightOf(section), 0)));
+  }
+
+  /** Views that do not fit get lower rows. If that is not enough, the panel scrolls. */
+  setRoom() {
+    this.box.classList.toggle("ds-dense", this.height > this.player.sizes.diagram.height + 12);
   }
 
   /** Touch the page only when something has changed: most frames of a playing run change nothing. */
   draw(t) {
-    const { run, sizes } = this.player;
-    const places = Math.max(3, Math.floor((sizes.diagram.width - LABEL_PX) / CELL_PX));
-    const key = [after(this.changes, t), places, run.verdicts.map((v) => v.status === "violated" && v.at <= t)].join();
+    const { run, sizes, guide } = this.player;
+    const places = clamp(Math.floor((sizes.diagram.width - LABEL_PX) / (this.cellWidth + 3)), 3, 16);
+    const violations = violationsAt(this.player, t);
+    const key = [after(this.changes, t), places, sizes.diagram.height, violations.length, guide.current?.at].join();
     if (key === this.key) return;
     this.key = key;
-    const sections = sectionsAt(run, t, places);
+    const sections = pointedAt(sectionsAt(run, t, places, violations, guide.highlight), guide.highlight);
     const boxes = fillWith(this.box, sections.map(({ kind, title }) => [`${kind} ${title}`, () => h("div", { class: `ds-section ds-${kind}-view`, role: "table", "aria-label": title })]));
     sections.forEach((section, i) => this.fill(boxes[i], section, t));
+    if (!this.player.playing && this.box.classList.contains("ds-dense")) this.scrollToSubject();
   }
 
-  fill(box, { title, legend, columns = [], ring, rows }, t) {
+  scrollToSubject() {
+    const subject = [".ds-lost", ".ds-offending", ".ds-pointed"].map((kind) => this.box.querySelector(kind)).find(Boolean);
+    if (!subject) return;
+    const [own, panel] = [subject, this.box].map((element) => element.getBoundingClientRect());
+    if (own.top < panel.top || own.bottom > panel.bottom - 8) this.box.scrollTop += own.top - panel.top - panel.height / 2;
+  }
+
+  fill(box, { title, legend, columns = [], ring, rows, lost }, t) {
     const { run } = this.player;
     box.style.setProperty("--ds-places", Math.max(columns.length, ...rows.map((row) => row.cells.length), 1));
     const heading = () => h("div", { class: "ds-data-title", role: "row" }, h("div", { role: "cell" }, h("b", {}, title), legend ? h("span", {}, legend) : null));
@@ -65,27 +106,52 @@ class DataPanel {
       ...(ring?.length ? [[`ring ${ring}`, () => hashRing(ring)]] : []),
       ...(columns.length ? [[`columns ${columns}`, header]] : []),
       ...lines,
+      ...(lost.length ? [[`lost ${lost}`, () => lostRow(lost)]] : []),
     ]);
   }
 }
 
+/** Mark the cells that a stop points at, and the rows that it does not, if it points at any data. */
+function pointedAt(sections, highlight) {
+  if (!highlight) return sections;
+  const { nodes, rows: labels, texts, cells } = highlight;
+  const marked = sections.map((section) => ({
+    ...section,
+    rows: section.rows.map((row) => {
+      const pointed = cellsNamed(row, [...cells, ...texts.map((text) => [row.label, text])]);
+      return { ...row, pointed, meant: pointed.length + row.bad.length > 0 || [...nodes, ...labels].includes(row.label) };
+    }),
+  }));
+  const rows = marked.flatMap((section) => section.rows);
+  if (rows.some(({ meant }) => meant)) for (const row of rows) row.dimmed = !row.meant;
+  return marked;
+}
+
+/** Records that a check says are lost stay in the picture, struck out. */
+function lostRow(texts) {
+  return h("div", { class: "ds-data-row ds-lost", role: "row" },
+    h("b", { role: "rowheader" }, "lost"),
+    h("span", { role: "cell" }, ...texts.map((text) => h("s", { class: "ds-entry" }, text))),
+  );
+}
+
 const groupColour = (number) => `var(--ds-${GROUP_COLOURS[number]})`;
 
-function dataRow({ label, cells, solid = Infinity, markers = [], note, warning, bad }, down, repeated) {
+function dataRow({ label, cells, solid = Infinity, markers = [], note, warning, bad, pointed = [], dimmed }, down, repeated) {
   const unseen = (text) => h("span", { class: "ds-unseen" }, text);
   const entry = (cell, i) => {
     if (!cell) return h("span", { class: "ds-entry ds-free", role: "cell" }, unseen("free"));
-    const [text, tag, colour] = cell;
-    const kinds = `ds-entry${i >= solid ? " ds-dashed" : ""}${bad.includes(i) ? " ds-offending" : ""}`;
+    const [text, tag, colour, look] = cell;
+    const kinds = ["ds-entry", i >= solid && "ds-dashed", bad.includes(i) && "ds-offending", pointed.includes(i) && "ds-pointed", look && `ds-${look}`].filter(Boolean).join(" ");
     const style = colour < 0 ? null : `--ds-group: ${groupColour(colour)}`;
-    return h("span", { class: kinds, role: "cell", title: text, style }, tag ? h("small", {}, tag) : null, text, bad.includes(i) ? unseen(" (violates a check)") : null);
+    return h("span", { class: kinds, role: "cell", title: text, style }, tag ? h("small", {}, tag) : null, text, look ? unseen(` (${look})`) : null, bad.includes(i) ? unseen(" (violates a check)") : null);
   };
   // A marker in the right half is written to the left of its tip, so that it has room.
   const marker = ([text, before], i) => (before > 1 && before * 2 > cells.length
     ? h("span", { class: "ds-marker ds-before", role: "cell", style: `grid-area: ${i + 2} / 1 / auto / ${before + 2}` }, `${text} ▲`)
     : h("span", { class: "ds-marker", role: "cell", style: `grid-area: ${i + 2} / ${before + 2} / auto / -1` }, `▲ ${text}`));
   const name = down ? `${label} (down)` : label;
-  return h("div", { class: `ds-data-row${down ? " ds-down" : ""}`, role: "row" },
+  return h("div", { class: `ds-data-row${down ? " ds-down" : ""}${dimmed ? " ds-dimmed" : ""}`, role: "row" },
     h("b", { role: "rowheader" }, repeated ? unseen(name) : name),
     ...cells.map(entry),
     note ? h("span", { class: `ds-note${warning ? " ds-warning" : ""}`, role: "cell", style: `grid-column: ${cells.length + 2} / -1` }, note) : null,

@@ -1,21 +1,42 @@
 // ---- Time: where the player is, play and pause, steps from event to event ------------------------
 
+import { SPEEDS } from "./controls.js";
+import { sinceOf } from "./failure.js";
+import { after, clamp } from "./helpers.js";
+
 const WATCHED = 100; // s
-const QUIET_FACTOR = 8; // stretches in which nothing happens are shown this much faster
+export const QUIET_FACTOR = 8; // stretches in which nothing happens are shown this much faster
 
 /** The moment on show and how it moves. The player that extends it draws (`invalidate`). */
-class Playback {
+export class Playback {
   constructor() {
     this.t = 0;
     this.speed = 1;
     this.playing = false;
+    this.zoomed = false;
     this.reduced = window.matchMedia("(prefers-reduced-motion: reduce)");
   }
 
   seek(t) {
-    if (this.marked.verdict !== null && t !== this.run.verdicts[this.marked.verdict].at) this.marked.verdict = null;
+    if (this.marked.verdict !== null && t !== sinceOf(this.run.verdicts[this.marked.verdict])) this.marked.verdict = null;
     this.t = clamp(t, 0, this.run.duration);
+    const [from, to] = this.stretch;
+    if (this.t < from || this.t > to) this.setZoomed(false);
     this.axis.range.value = this.t;
+    this.invalidate();
+  }
+
+  /** The part of the run that the time axis shows: [from, to]. */
+  get stretch() {
+    const { zoom } = this.view;
+    return this.zoomed ? [zoom[0], Math.min(zoom[1], this.run.duration)] : [0, this.run.duration];
+  }
+
+  setZoomed(zoomed) {
+    this.zoomed = zoomed;
+    this.t = clamp(this.t, ...this.stretch);
+    this.bar.fill();
+    this.axis.setRuns();
     this.invalidate();
   }
 
@@ -40,7 +61,7 @@ class Playback {
   }
 
   play() {
-    if (this.t >= this.run.duration) this.t = 0;
+    if (this.t >= this.stretch[1]) [this.t] = this.stretch;
     this.playing = true;
     this.last = null;
     this.showPlay();
@@ -57,15 +78,14 @@ class Playback {
 
   showPlay() {
     this.root.classList.toggle("ds-playing", this.playing);
-    const name = this.playing ? "pause" : "play";
-    if (this.controls.playButton.textContent === name) return;
-    this.controls.playButton.replaceChildren(icon(name), name);
+    this.bar.showPlay(this.playing);
     this.caption.words.setAttribute("aria-live", this.playing ? "off" : "polite");
   }
 
   /** The least speed, from 1× on, at which the longest run is over in a time one likes to watch. */
   sensibleSpeed() {
-    const most = Math.max(...this.runs.map((run) => run.duration / run.pace));
+    const [from, to] = this.view.zoom ?? [0, Infinity];
+    const most = Math.max(...this.runs.map((run) => Math.min(run.duration, to - from) / run.pace));
     return SPEEDS.find((speed) => speed >= 1 && most / speed <= WATCHED) ?? SPEEDS.at(-1);
   }
 
@@ -88,8 +108,8 @@ class Playback {
       const factor = this.isQuiet() ? QUIET_FACTOR : 1;
       this.t += (passed / 1000) * this.run.pace * this.speed * factor;
     }
-    if (this.t >= this.run.duration) {
-      this.t = this.run.duration;
+    if (this.t >= this.stretch[1]) {
+      [, this.t] = this.stretch;
       this.pause();
     }
   }

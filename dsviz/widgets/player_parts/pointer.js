@@ -1,6 +1,10 @@
 // ---- The pointer on the stage: links under it, tips, the lasso ----------------------------------
 
-class StagePointer {
+import { distanceToPath, insidePolygon } from "./geometry.js";
+import { halo } from "./nodes.js";
+import { flightWords } from "./tip.js";
+
+export class StagePointer {
   constructor(stage) {
     this.stage = stage;
     this.lasso = null;
@@ -52,7 +56,7 @@ class StagePointer {
     let best = null;
     let least = 8;
     this.stage.edges.forEach(([a, b], i) => {
-      const away = distanceToSegment(x, y, this.stage.spots[a], this.stage.spots[b]);
+      const away = distanceToPath({ x, y }, this.stage.routes.link(a, b));
       if (away < least) [best, least] = [i, away];
     });
     return best;
@@ -88,7 +92,7 @@ class StagePointer {
   draw(ctx) {
     const { lasso } = this;
     if (!lasso) return;
-    const { c, radius, player } = this.stage;
+    const { c, radius } = this.stage;
     ctx.beginPath();
     for (const p of lasso) ctx.lineTo(p.x, p.y);
     ctx.closePath();
@@ -101,8 +105,8 @@ class StagePointer {
     ctx.strokeStyle = c.vermilion;
     ctx.stroke();
     ctx.setLineDash([]);
-    this.stage.spots.forEach((spot, i) => {
-      if (lasso.length > 3 && insidePolygon(spot, lasso)) halo(ctx, player.run.nodes[i].shape, spot.x, spot.y, radius + 6, c.vermilion);
+    this.stage.spots.forEach((spot) => {
+      if (lasso.length > 3 && insidePolygon(spot, lasso)) halo(ctx, spot.x, spot.y, radius + 8, c.vermilion);
     });
   }
 }

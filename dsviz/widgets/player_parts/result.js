@@ -1,27 +1,69 @@
-// ---- The result of a click in one line. It is in the deck, which stays in view in a low window -----
+// One line under the picture: the checks that hold so far, or the violation that has happened.
 
-class Result {
+import { keepsSecret, sinceOf, violationsAt } from "./failure.js";
+import { h } from "./helpers.js";
+import { icon } from "./icons.js";
+import { titleOf } from "./lamps.js";
+
+export class Result {
   constructor(player, parent) {
     this.player = player;
-    this.box = h("div", { class: "ds-result", "aria-hidden": "true", hidden: true }); // the foot says it too
+    this.line = h("div", {});
+    this.box = h("div", { class: "ds-result", role: "status", hidden: true }, this.line);
     parent.append(this.box);
   }
 
   fill() {
-    const { view, run, runs, active } = this.player;
-    const why = view.why?.run === active ? view.why : null;
-    this.box.hidden = !why && runs.length < 2;
-    if (this.box.hidden || view.pending) return;
-    const violated = run.verdicts.find((verdict) => verdict.status === "violated");
-    this.box.classList.toggle("ds-bad", Boolean(violated) && !why);
-    this.box.dataset.text = why ? `Why? ${why.origin ?? ""} ${why.summary}` : `Result: ${this.outcome(violated)}`;
+    const { run, runs, view } = this.player;
+    this.box.hidden = !run.verdicts.length && runs.length < 2 && !view.why;
+    this.key = null;
+    if (view.pending) return;
+    // The longest sentence sets the height, so that the picture does not move when it appears.
+    const sentences = run.verdicts.filter(({ status }) => status === "violated").map((verdict) => `MM Violated: ${titleOf(verdict)}. ${verdict.sentence} MM`);
+    [this.box.dataset.longest] = ["M", ...sentences].sort((a, b) => b.length - a.length);
   }
 
-  outcome(violated) {
+  show(t) {
+    const { run, view, active } = this.player;
+    const violation = violationsAt(this.player, t).at(-1);
+    const ended = t >= run.duration;
+    const key = `${run.verdicts.indexOf(violation)} ${ended} ${this.player.stretch}`;
+    if (key === this.key) return;
+    this.key = key;
+    const why = view.why?.run === active ? view.why : null;
+    this.box.classList.toggle("ds-bad", Boolean(violation) && !why);
+    if (why) this.line.replaceChildren(h("b", {}, "Why? "), why.origin || why.summary);
+    else if (violation) this.line.replaceChildren(icon("cross"), h("b", {}, `Violated: ${titleOf(violation)}. `), violation.sentence);
+    else this.line.replaceChildren(...this.outlook(ended));
+  }
+
+  /** What can be said before any violation. */
+  outlook(ended) {
+    const { player } = this;
+    const { run, view } = player;
+    if (view.pending) return ["Running the checks…"];
+    const coming = run.verdicts.filter((verdict) => verdict.status === "violated" && sinceOf(verdict) > player.t);
+    const [next] = coming.filter((verdict) => !keepsSecret(player, verdict)).sort((a, b) => sinceOf(a) - sinceOf(b));
+    if (next) {
+      const go = h("button", { type: "button", class: "ds-link", onclick: () => this.goToFailure(next) }, "Show me");
+      return [icon("error"), "A check fails later in this run. ", go];
+    }
+    const unsure = run.verdicts.find(({ status }) => status === "undecided");
+    if (unsure && (player.looking || ended)) return [icon("question"), h("b", {}, `Undecided: ${titleOf(unsure)}. `), unsure.sentence];
+    if (player.looking && run.verdicts.every(({ status }) => status === "ok")) return this.comparison();
+    const holding = run.verdicts.filter((verdict) => verdict.status === "ok" || coming.includes(verdict)).map(titleOf);
+    return holding.length ? [icon("check"), `${ended ? "Passed" : "Holding so far"}: ${holding.join(" · ")}`] : [];
+  }
+
+  goToFailure(verdict) {
+    this.player.goTo(sinceOf(verdict));
+    this.player.axis.range.focus({ preventScroll: true }); // the button is about to go
+  }
+
+  comparison() {
     const { view, run, foot } = this.player;
-    if (violated) return `“${titleOf(violated)}” is violated. ${violated.sentence}`;
-    const checks = !run.verdicts.length ? "" : run.verdicts.every(({ status }) => status === "ok") ? "every check passes. " : "a check is undecided. ";
     const changes = view.outcome.filter((row) => row.difference !== "same" && !foot.isVerdict(row));
-    return checks + (changes.slice(0, 3).map(({ label, a, b }) => `${label} ${a} → ${b}`).join(" · ") || "Clients saw the same results.");
+    const figures = changes.slice(0, 3).map(({ label, a, b }) => `${label} ${a} → ${b}`).join(" · ") || "Clients saw the same results.";
+    return run.verdicts.length ? [icon("check"), h("b", {}, "Every check passes. "), figures] : [figures];
   }
 }

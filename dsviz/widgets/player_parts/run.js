@@ -1,12 +1,14 @@
 // ---- A run: columns with what is needed to read a moment quickly ------------------------------
 
-const STEP_WHAT = [
+import { after, clamp } from "./helpers.js";
+
+export const STEP_WHAT = [
   "deliver", "drop", "timer", "invoke", "ok", "fail", "info", "fault", "heal",
   "crash", "start", "pause", "resume", "synced", "undone", "log",
   "disk error",
 ];
 const OF_FAULTS = new Set(["fault", "heal", "crash", "start", "pause", "resume", "undone"]);
-const [DELIVERED, LOST, CUT, NODE_DOWN, UNDER_WAY] = [0, 1, 2, 3, 4];
+export const [DELIVERED, LOST, CUT, NODE_DOWN, UNDER_WAY] = [0, 1, 2, 3, 4];
 const STANDINGS = new Map([["leader", "leader"], ["primary", "leader"], ["leads", "leader"], ["candidate", "candidate"], ["pre-candidate", "candidate"]]); // as in standing.py
 const BUCKETS = 512;
 const JUST_CHANGED = 0.45; // of a second at 1×: how long a changed node is marked
@@ -16,7 +18,7 @@ function looksDifferentAt({ t, frames }) {
   return t.filter((_, i) => frames[i]?.label !== frames[i - 1]?.label || frames[i]?.standing !== frames[i - 1]?.standing);
 }
 
-class Run {
+export class Run {
   constructor(columns) {
     Object.assign(this, columns);
     this.verdicts ??= [];
@@ -39,6 +41,13 @@ class Run {
     });
     this.spansOf = this.spansBy.map(sortedSpans);
     this.lines = new Map();
+    this.stall ??= Infinity;
+    this.stalled = [...this.ops.call.keys()].filter((row) => this.isStalled(row));
+  }
+
+  /** Whether an operation took far longer than the quick ones. */
+  isStalled(row) {
+    return (this.ops.end[row] ?? this.until ?? this.duration) - this.ops.call[row] > this.stall;
   }
 
   /** The different times at which something happens within the run. */
@@ -229,12 +238,12 @@ class Run {
 }
 
 /** The order of two nodes: as on the stage, where r2 stands before r10. */
-function byName(run, a, b) {
+export function byName(run, a, b) {
   return run.names[a].localeCompare(run.names[b], "en", { numeric: true });
 }
 
 /** Which flights of one run another does not have. Looked up one by one: few are ever drawn. */
-class Difference {
+export class Difference {
   constructor(own, other) {
     this.own = own;
     this.other = other;

@@ -1,10 +1,13 @@
 // ---- Sentences: what happened at one moment ------------------------------------------------------
 
+import { after, listed } from "./helpers.js";
+import { CUT, LOST, NODE_DOWN, STEP_WHAT } from "./run.js";
+
 /** What matters most stands first. */
 const RANK = { fault: 1, heal: 1, crash: 2, "disk error": 2, ok: 3, fail: 3, info: 3, invoke: 4 };
 
 /** What happened at exactly t, as sentences, what matters most first. */
-function sentencesAt(run, t) {
+export function sentencesAt(run, t) {
   const { steps } = run;
   const rows = [];
   for (let row = after(steps.t, t - 1e-9); row < steps.t.length && steps.t[row] <= t + 1e-9; row += 1) rows.push(row);

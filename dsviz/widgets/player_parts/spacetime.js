@@ -1,6 +1,12 @@
 // ---- Space-time diagram: a lane a node, time downwards ----------------------------------------
 
-const MARGIN = 12; // px above the first moment of the drawing and below its last
+import { Layer, Surface, fitted, ruler, textWidth } from "./canvas.js";
+import { DiagramPainter, tickStep } from "./diagram.js";
+import { FONT, after, clamp, h, ms } from "./helpers.js";
+import { byName } from "./run.js";
+import { Tip, flightWords } from "./tip.js";
+
+export const MARGIN = 12; // px above the first moment of the drawing and below its last
 const AROUND = 0.06; // of the view's time: drawn above and below it, for what reaches into it
 const BEYOND = 1.6; // the same, below it while a run plays
 const EDGE = 4; // px of the frame above the first moment in view
@@ -12,7 +18,7 @@ const FARTHEST = 5; // times more than is in view is shown at most, so that all 
  * than what is seen; the frame shows a part of it, under a veil with the cursor as its upper edge:
  * what is under the veil has not happened yet.
  */
-class SpaceTime {
+export class SpaceTime {
   constructor(player, parent) {
     this.player = player;
     this.box = h("div", { class: "ds-time", role: "group", "aria-label": "Space-time diagram" });
@@ -149,7 +155,7 @@ class SpaceTime {
 
   /** Place the lanes, and fit their names into the box's present size. */
   arrange() {
-    const { width, height = this.player.stageHeight } = this.player.sizes.diagram;
+    const { width, height } = this.player.sizes.diagram;
     Object.assign(this, { width, left: this.player.run.duration >= 1000 ? 58 : 48, size: `${width} ${height}` });
     this.step = (width - this.left - 14) / this.lanes.length;
     this.names = this.fitNames();

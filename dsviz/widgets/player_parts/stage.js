@@ -1,23 +1,26 @@
 // ---- The cluster at one moment ----------------------------------------------------------------
 
-const PHONE = 420; // px: a narrower stage is taller, so that labels can wrap
-
-/** On a phone, a cluster with many short columns runs from top to bottom. Returns how many rows it
-    then has, or 0 if it stays as it is. */
-function uprightRows(nodes, width) {
-  if (width >= PHONE) return 0;
-  const sizes = new Map();
-  for (const { role } of nodes) sizes.set(role, (sizes.get(role) ?? 0) + 1);
-  const columns = new Set(nodes.map(({ x }) => Math.round(x * 7))).size;
-  return sizes.size > 3 && columns > Math.max(3, ...sizes.values()) ? columns : 0;
-}
+import { placeCallouts } from "./callouts.js";
+import { Surface, ruler, textWidth } from "./canvas.js";
+import { calloutsAt, sinceOf, violationsAt } from "./failure.js";
+import { FONT, clamp, h, listed, ms } from "./helpers.js";
+import { nodeIcon } from "./icons.js";
+import { placeLabels } from "./labels.js";
+import { LinkPainter, linkWords } from "./links.js";
+import { MessagePainter } from "./messages.js";
+import { NodePainter } from "./nodes.js";
+import { sidesOf } from "./partition.js";
+import { StagePointer } from "./pointer.js";
+import { Routes } from "./routes.js";
+import { drawTimers } from "./timers.js";
+import { Tip } from "./tip.js";
 
 /**
  * Places the nodes and puts the picture together of what painters draw: links and faults below,
  * messages on them, nodes on top. Only messages move in each frame: what lies under them is kept
  * in a layer, and nodes have a canvas of their own, which the browser lays over them unasked.
  */
-class Stage {
+export class Stage {
   constructor(player, parent) {
     this.player = player;
     this.box = h("div", { class: "ds-stage", role: "group", "aria-label": "Cluster" });
@@ -30,6 +33,7 @@ class Stage {
     this.links = new LinkPainter(this);
     this.messages = new MessagePainter(this);
     this.pointer = new StagePointer(this);
+    this.callouts = [];
     this.version = 0; // grows with all that makes layers be painted anew
   }
 
@@ -59,31 +63,18 @@ class Stage {
 
   /** Compute where everything goes for the present size, unless it stands there already. */
   place() {
-    const run = this.player.run;
-    const width = this.player.sizes.stage;
-    const height = this.player.stageHeight;
-    const key = JSON.stringify([run.nodes, this.edges, width, height]);
+    const { run, sizes } = this.player;
+    const key = JSON.stringify([run.nodes, this.edges, sizes.stage]);
     if (key === this.placed) return;
     this.placed = key;
-    const many = run.nodes.length;
-    const round = new Set(run.nodes.map((node) => node.role)).size === 1 && many > 1;
-    const pad = round ? { x: many > 10 ? 96 : 76, top: 46, bottom: 58 } : { x: 62, top: 40, bottom: width < PHONE ? 94 : 80 };
-    const upright = uprightRows(run.nodes, width) > 0;
-    this.spots = run.nodes.map((node) => ({
-      x: pad.x + (upright ? node.y : node.x) * (width - 2 * pad.x),
-      y: pad.top + (upright ? node.x : node.y) * (height - pad.top - pad.bottom),
-    }));
-    const nearest = this.spots.map((a, i) =>
-      Math.min(...this.spots.map((b, j) => (i === j ? 1e9 : Math.hypot(a.x - b.x, (a.y - b.y) * 0.8)))),
-    );
-    this.radius = many === 1 ? 30 : clamp(Math.min(...nearest) * 0.32, 12, 25);
-    this.nameSize = this.sizeOfNames(run.names);
-    this.outward = round && many > 8;
-    this.width = width;
-    this.height = height;
-    this.room = this.spots.map((spot, i) => this.labelRoom(spot, i));
-    this.links.outlines.clear();
-    this.ways = new Map();
+    Object.assign(this, sizes.stage);
+    const [flat, upright] = [false, true].map((turned) => spread(run.nodes, sizes.stage, turned));
+    this.spots = closest(upright) > 1.3 * closest(flat) && closest(flat) < 130 ? upright : flat;
+    this.radius = clamp(closest(this.spots) * 0.31, 13, 25);
+    this.nodeBoxes = this.spots.map(({ x, y }) => ({ x, y: y - 3, half: { x: this.radius + 7, y: this.radius + 9 } })); // with crown and badges
+    this.fitNames(run.nodes);
+    this.routes = new Routes(this);
+    this.labelBoxes = placeLabels(this);
     this.version += 1;
     this.nodeButtons.forEach((button, i) => {
       const r = this.radius + 3;
@@ -94,51 +85,59 @@ class Stage {
     });
   }
 
-  /** One size for all names: the largest at which those that can stand inside their nodes do. */
-  sizeOfNames(names) {
-    const fits = (name, size) => {
+  /** One size for all names: the largest at which those that can stand inside their icons do. */
+  fitNames(nodes) {
+    const fits = ({ name, shape }, size) => {
       ruler.font = `700 ${size}px ${FONT}`;
-      return textWidth(ruler, name) <= 2 * this.radius - 7;
+      return textWidth(ruler, name) <= (nodeIcon(shape).width * this.radius) / 100;
     };
-    const able = names.filter((name) => fits(name, 9));
-    return [14, 13, 12, 11, 10].find((size) => able.every((name) => fits(name, size))) ?? 9;
+    this.nameInside = nodes.map((node) => fits(node, 10));
+    const able = nodes.filter((_, i) => this.nameInside[i]);
+    this.nameSize = [14, 13, 12, 11].find((size) => size < 0.7 * this.radius && able.every((node) => fits(node, size))) ?? 10;
   }
 
-  /** How wide (px) and how many lines the label under a node may be. */
-  labelRoom(spot, index) {
-    let width = 2 * Math.min(spot.x, this.width - spot.x) - 6;
-    let height = this.height - spot.y - this.radius - 8;
-    if (this.outward) return { width: 92, lines: 1 };
-    this.spots.forEach((other, i) => {
-      if (i === index) return;
-      const down = other.y - spot.y;
-      const across = Math.abs(other.x - spot.x);
-      if (Math.abs(down) < this.radius + 16) width = Math.min(width, across - 8);
-      else if (down > 0 && across < this.radius + 60) height = Math.min(height, down - 2 * this.radius - 8);
-    });
-    return { width: Math.max(width, 40), lines: clamp(Math.floor(height / 14), 1, 4) };
+  /** The boxes that the label of a message or of a link must not cover. */
+  get taken() {
+    return [...this.nodeBoxes, ...this.labelBoxes.filter(Boolean), ...this.callouts];
   }
 
-  /** Where nodes and what is written under them are: boxes by their middle and half their size. */
-  takenByNodes() {
-    return this.spots.flatMap((_, i) => this.boxesOf(i));
-  }
-
-  boxesOf(index) {
-    const { x, y } = this.spots[index];
-    const r = this.radius + 2;
-    return [{ x, y, half: { x: r, y: r } }, ...this.nodes.labelBox(index)];
+  /** Whether the current stop points at other nodes than this one. A node that is to blame is never dimmed. */
+  dims(index) {
+    const named = this.highlight?.nodes ?? [];
+    return named.length > 0 && !named.includes(this.names[index]) && !this.callouts.some(({ node, tone }) => node === index && tone === "bad");
   }
 
   draw(t) {
-    if (this.looksNew(t)) {
-      this.states = this.player.run.nodes.map((_, i) => this.player.run.node(i, t));
+    const fresh = this.looksNew(t);
+    if (fresh) this.states = this.player.run.nodes.map((_, i) => this.player.run.node(i, t));
+    if (fresh || !this.player.hurried) {
+      this.highlight = this.player.guide.highlight;
+      this.refreshCallouts(t);
       this.links.refresh(t);
       this.nodes.refresh();
     }
     const ctx = this.surface.begin(this.width, this.height);
     this.messages.draw(ctx, t, this.links.layer);
     drawTimers(ctx, this, t);
+  }
+
+  /** Find what is wrong at t, and where to say it. */
+  refreshCallouts(t) {
+    const { player } = this;
+    const { flights } = player.run;
+    const current = violationsAt(player, t).filter((verdict) => !player.guide.hasMovedOn(sinceOf(verdict)));
+    this.wrongAnswers = current.flatMap((verdict) => verdict.marks?.flights ?? []).map((row) => [flights.src[row], flights.dst[row]]);
+    const partitions = player.run.wallsAt(t).map((wall) => {
+      const [smaller] = sidesOf(wall, this.names.length);
+      const who = smaller.length > 3 ? `${smaller.length} nodes` : listed(smaller.map((i) => this.names[i]));
+      return { node: -1, text: `partition: ${who} cut off`, tone: "fault" };
+    });
+    const everywhere = player.run.linkFaults(t).filter(({ src, dst }) => src < 0 && dst < 0);
+    const weather = everywhere.length ? [{ node: -1, text: `every link: ${everywhere.map(linkWords).join(", ")}`, tone: "fault", icon: "loss" }] : [];
+    const wanted = [...calloutsAt(player, t), ...partitions, ...weather];
+    const key = `${this.version} ${JSON.stringify(wanted)} ${this.wrongAnswers}`;
+    if (key !== this.calloutKey) this.callouts = placeCallouts(this, wanted);
+    this.calloutKey = key;
   }
 
   /** Whether anything but messages may look different from the picture before. */
@@ -151,31 +150,6 @@ class Stage {
     const same = this.seen?.every((part, i) => part === seen[i]);
     this.seen = seen;
     return !same;
-  }
-
-  /** The way from one node's border to another's, a little right of the line: begin and stretch. */
-  way(src, dst, aside = 5) {
-    const key = (src * this.spots.length + dst) * 16 + aside;
-    let way = this.ways.get(key);
-    if (!way) {
-      const [from, to] = [this.spots[src], this.spots[dst]];
-      const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-      const [ux, uy] = [(to.x - from.x) / length, (to.y - from.y) / length];
-      const start = Math.min(this.radius + 4, length * 0.3);
-      const stretch = Math.max(length - 2 * start, 1);
-      way = {
-        x: from.x + ux * start - uy * aside, y: from.y + uy * start + ux * aside,
-        dx: ux * stretch, dy: uy * stretch, ux, uy,
-      };
-      this.ways.set(key, way);
-    }
-    return way;
-  }
-
-  /** The point at fraction f of a way. */
-  along(src, dst, f, aside = 5) {
-    const { x, y, dx, dy, ux, uy } = this.way(src, dst, aside);
-    return { x: x + dx * f, y: y + dy * f, ux, uy };
   }
 
   /** What a screen reader says of a node. */
@@ -192,8 +166,24 @@ class Stage {
       if (s.skew) words.push(`clock skewed by ${ms(s.skew)}`);
       if (s.unsynced) words.push(`${s.unsynced} unsynced writes`);
       if (!s.down && s.lines.length) words.push(s.lines.join(", "));
+      words.push(...this.callouts.filter(({ node }) => node === i).map(({ text }) => text));
+      button.title = words.join(", ");
       const label = words.join(", ") + (live ? "; press Enter for its menu" : "");
       if (button.getAttribute("aria-label") !== label) button.setAttribute("aria-label", label);
     });
   }
+}
+
+/** The places of nodes in px. A narrow stage has more room for a long pipeline if it is `turned` upright. */
+function spread(nodes, { width, height }, turned) {
+  const pad = { x: clamp(width * 0.13, 40, 130), top: 40, bottom: height > 320 ? 66 : 58 };
+  return nodes.map((node) => ({
+    x: pad.x + (turned ? node.y : node.x) * (width - 2 * pad.x),
+    y: pad.top + (turned ? node.x : node.y) * (height - pad.top - pad.bottom),
+  }));
+}
+
+/** The distance between the two closest nodes. */
+function closest(spots) {
+  return Math.min(1000, ...spots.flatMap((a, i) => spots.slice(0, i).map((b) => Math.hypot(a.x - b.x, a.y - b.y))));
 }

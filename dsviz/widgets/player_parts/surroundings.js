@@ -1,16 +1,19 @@
 // ---- What surrounds the player: its size in the page, whether it is seen, the theme ---------------
 
+import { icon } from "./icons.js";
+import { Playback } from "./playback.js";
+
 /** Watches the page and tells the player that extends it. */
-class Surroundings extends Playback {
+export class Surroundings extends Playback {
   constructor() {
     super();
     this.visible = true;
-    this.sizes = { width: 800, stage: 640, diagram: { width: 400 } }; // px, until it is in a page
+    this.sizes = { width: 800, stage: { width: 480, height: 320 }, diagram: { width: 320, height: 320 }, axis: 500 }; // px, until it is in a page
   }
 
   watch() {
     this.sized = new ResizeObserver(() => this.resized());
-    this.sized.observe(this.root);
+    for (const box of [this.stage.box, this.panels, this.axis.box]) this.sized.observe(box);
     this.seen = new IntersectionObserver((changes) => this.cameOrWent(changes));
     this.seen.observe(this.root);
     this.themed = new MutationObserver(() => this.setTheme());
@@ -46,30 +49,29 @@ class Surroundings extends Playback {
     screenButton.setAttribute("aria-label", name);
     screenButton.title = name;
     this.sizeKey = null;
-    this.setHeight();
     this.resized();
   }
 
-  /** Only another width, or another height of the diagram, moves anything. The browser calls this
-      when it has laid out the page and has not painted it: here alone are sizes read, for nothing. */
+  /** The browser calls this when it has laid out the page and has not painted it, so that reading sizes costs nothing. */
   resized() {
-    const [width, stage] = [this.root.clientWidth, this.stage.box.clientWidth];
-    const diagram = { width: this.spacetime.box.clientWidth, height: this.spacetime.box.clientHeight };
+    const width = this.root.clientWidth;
     if (!width) { // out of the page for a moment, as when JupyterLab scrolls
       this.sizeKey = null;
       return;
     }
-    const key = [width, stage, diagram.width, diagram.height, window.devicePixelRatio].join();
+    const size = ({ clientWidth, clientHeight }) => ({ width: clientWidth, height: clientHeight });
+    const sizes = { width, stage: size(this.stage.box), diagram: this.panels.clientWidth ? size(this.panels) : this.sizes.diagram, axis: this.axis.box.clientWidth };
+    const key = JSON.stringify([sizes, window.devicePixelRatio]);
     if (key === this.sizeKey) return;
     this.sizeKey = key;
-    this.sizes = { width, stage, diagram };
+    this.sizes = sizes;
     if (!this.run) return;
     this.look += 1;
-    this.setHeight();
+    this.data.setRoom();
     this.stage.place();
     this.axis.arrange();
     this.spacetime.arrange();
-    this.invalidate();
+    this.drawNow(); // also out of sight, where a canvas of the old size would be stretched
   }
 
   setTheme() {

@@ -15,7 +15,7 @@ function pixelCanvas(size) {
 }
 
 /** A colour of the theme as a pixel: 0xAABBGGRR. */
-function pixelOf(colour) {
+export function pixelOf(colour) {
   let pixel = pixelTools.colours.get(colour);
   if (pixel === undefined) {
     const ctx = pixelCanvas(1);
@@ -35,7 +35,7 @@ function laidOver(under, pixel, share) {
   return 0xff000000 | redBlue | green;
 }
 
-class Pixels {
+export class Pixels {
   /** Write into this picture from now on. */
   use(image) {
     const { width, height, data } = image;
@@ -104,7 +104,7 @@ class Pixels {
 }
 
 /** The messages of the stage, on a ground that stays the same from frame to frame. */
-class Swarm extends Pixels {
+export class Swarm extends Pixels {
   /** Begin with what a layer shows; its pixels are read only when it was painted anew. */
   begin(layer) {
     const { width, height } = layer.canvas;
@@ -118,7 +118,7 @@ class Swarm extends Pixels {
 }
 
 /** A small picture for a swarm, `size` CSS px wide and high, that `paint(ctx, middle)` draws once. */
-function stampOf(key, size, paint) {
+export function stampOf(key, size, paint) {
   const ratio = window.devicePixelRatio || 1;
   const whole = `${key} ${ratio}`;
   let stamp = pixelTools.stamps.get(whole);

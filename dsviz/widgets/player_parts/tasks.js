@@ -1,7 +1,9 @@
 // ---- Tasks: what to do here, beside what it is done with ------------------------------------------
 
+import { h } from "./helpers.js";
+
 /** One task at a time, with a button for each: a list above the player is out of sight when it counts. */
-class Tasks {
+export class Tasks {
   constructor(player, parent) {
     this.items = [];
     this.chosen = 0;
@@ -26,7 +28,7 @@ class Tasks {
     if (!items.length) return;
     const { text, hint } = items[chosen];
     const all = items.every((item) => item.done);
-    const news = this.done === undefined ? null : h("b", { class: "ds-news" }, all ? "✓ All done." : `✓ Task ${this.done + 1} done. Next:`);
+    const news = this.done === undefined ? null : h("b", { class: "ds-news" }, all ? "✓ All done." : `✓ Done: ${items[this.done].text} Next:`);
     const clue = h("span", { class: "ds-soft" }, this.hinted === chosen ? hint : "");
     const ask = hint && this.hinted !== chosen
       ? h("button", { type: "button", class: "ds-btn", onclick: () => this.turn(chosen, chosen) }, "hint")

@@ -1,6 +1,9 @@
 // ---- Tips: what is under the pointer, in words -----------------------------------------------------
 
-class Tip {
+import { clamp, h, ms, write } from "./helpers.js";
+import { CUT, DELIVERED, LOST, NODE_DOWN, UNDER_WAY } from "./run.js";
+
+export class Tip {
   constructor(parent) {
     this.box = h("div", { class: "ds-tip", hidden: true });
     parent.append(this.box);
@@ -22,7 +25,7 @@ class Tip {
 }
 
 /** A message from its sending to its end. */
-function flightWords(run, row) {
+export function flightWords(run, row) {
   const { label, src, dst, sent, ended, fate } = run.flights;
   const receiver = run.names[dst[row]];
   const end = {

@@ -1,8 +1,31 @@
 // ---- The player -------------------------------------------------------------------------------
 
+import { Asking } from "../asking.js";
+import { Axis } from "./axis.js";
+import { Bar } from "./bar.js";
+import { Caption } from "./caption.js";
+import { Controls } from "./controls.js";
+import { sinceOf } from "./failure.js";
+import { Foot } from "./foot.js";
+import { Guide } from "./guide.js";
+import { Head } from "./head.js";
+import { clamp, h, ms, roundStep, write } from "./helpers.js";
+import { icon, iconButton } from "./icons.js";
+import { HEARTBEATS, Legend } from "./legend.js";
+import { Menu } from "./menu.js";
+import { DataPanel } from "./panel.js";
+import { remember, remembered } from "./preferences.js";
+import { Result } from "./result.js";
+import { Difference, Run, STEP_WHAT } from "./run.js";
+import { SpaceTime } from "./spacetime.js";
+import { Stage } from "./stage.js";
+import { Story } from "./story.js";
+import { Surroundings } from "./surroundings.js";
+import { Tasks } from "./tasks.js";
+
 const WORDS_MS = 100; // how long words stand while a run plays
 
-class PlayerView extends Surroundings {
+export class PlayerView extends Surroundings {
   constructor(el, hooks) {
     super();
     this.hooks = hooks ?? {};
@@ -35,30 +58,45 @@ class PlayerView extends Surroundings {
   // Building
 
   build() {
-    this.head = new Head(this, this.root);
+    const calm = h("div", { class: "ds-calm" });
+    this.story = new Story(this, calm);
+    this.caption = new Caption(this, this.story.text);
+    this.tasks = new Tasks(this, calm);
     const body = h("div", { class: "ds-body" });
-    this.root.append(body);
+    calm.append(body);
     this.stage = new Stage(this, body);
-    const side = h("div", { class: "ds-side" });
-    const panels = h("div", { class: "ds-panels" });
-    side.append(panels);
-    this.spacetime = new SpaceTime(this, panels);
-    this.data = new DataPanel(this, panels);
-    side.append(this.buildTools());
-    body.append(side);
-    this.legend = new Legend(this, body);
-    this.caption = new Caption(this, this.root);
-    this.axis = new Axis(this, this.root);
-    const deck = h("div", { class: "ds-deck" });
-    this.root.append(deck);
-    this.guide = new Guide(this, deck);
-    this.tasks = new Tasks(this, deck);
-    this.controls = new Controls(this, deck);
-    this.result = new Result(this, deck);
+    this.panels = h("div", { class: "ds-panels" });
+    this.spacetime = new SpaceTime(this, this.panels);
+    this.data = new DataPanel(this, this.panels);
+    body.append(h("div", { class: "ds-side" }, this.panels, this.buildTools()));
+    this.result = new Result(this, calm);
+    this.bar = new Bar(this, calm);
+    this.axis = new Axis(this, this.bar.buttons);
+    this.guide = new Guide(this);
     this.problem = h("div", { class: "ds-problem", role: "alert", hidden: true });
-    this.root.append(this.problem);
-    this.foot = new Foot(this, this.root);
+    const inspector = h("div", { class: "ds-inspector ds-expert" });
+    this.controls = new Controls(this, inspector);
+    this.head = new Head(this, inspector);
+    this.legend = new Legend(this, inspector);
+    this.foot = new Foot(this, inspector);
+    this.root.append(calm, this.problem, inspector);
+    this.setInspecting(remembered("inspect"));
     this.root.addEventListener("keydown", (event) => this.key(event));
+  }
+
+  setInspecting(inspecting) {
+    this.inspecting = inspecting;
+    this.root.classList.toggle("ds-inspecting", inspecting);
+  }
+
+  /** Open or close Inspect. Players that are shown later start the same way. */
+  toggleInspect() {
+    this.setInspecting(!this.inspecting);
+    remember("inspect", this.inspecting);
+    this.bar.fill();
+    this.data.setRun();
+    this.sizeKey = null;
+    this.resized();
   }
 
   buildTools() {
@@ -67,7 +105,7 @@ class PlayerView extends Surroundings {
       type: "button", class: "ds-btn", "aria-pressed": "true",
       title: "Overlay the other run on the diagram", onclick: () => this.toggleGhosts(),
     }, icon("fork"), "other run");
-    return h("div", { class: "ds-tools", role: "group", "aria-label": "Diagram" },
+    return h("div", { class: "ds-tools ds-expert", role: "group", "aria-label": "Diagram" },
       this.data.tabs, this.ghostButton, this.spanText,
       iconButton("minus", "Zoom out of the diagram", () => this.spacetime.zoom(2)),
       iconButton("plus", "Zoom in on the diagram", () => this.spacetime.zoom(0.5)),
@@ -117,10 +155,12 @@ class PlayerView extends Surroundings {
     this.active = Math.min(this.active, this.runs.length - 1);
     if (first) {
       this.t = view.at ?? this.opening();
+      this.zoomed = Boolean(view.zoom) && view.zoom[0] <= this.t && this.t <= view.zoom[1];
       this.setSpeed(view.speed ?? this.sensibleSpeed());
       for (const name of view.lanes ?? []) this.axis.lanes.chosen.add(name);
     }
     this.setTheme();
+    if (view.lanes?.length && first && !this.inspecting) this.setInspecting(true); // the lanes are under Inspect
     this.select();
     const steps = changed && !first ? view.why?.steps ?? [] : [];
     if (steps.length) {
@@ -132,10 +172,13 @@ class PlayerView extends Surroundings {
   /** The last event before the first violation or fault. Without either, the first request. */
   opening() {
     const run = this.runs[this.active];
-    const violations = run.verdicts.filter(({ status, at }) => status === "violated" && at !== null).map(({ at }) => at);
-    const key = Math.min(...(violations.length ? violations : run.faults.map(({ at }) => at)));
+    const [from, to] = this.view.zoom ?? [0, Infinity];
+    const within = (times) => times.filter((t) => t !== null && from <= t && t <= to);
+    const violations = within(run.verdicts.filter(({ status }) => status === "violated").map(sinceOf));
+    const key = Math.min(...(violations.length ? violations : within(run.faults.map(({ at }) => at))));
     const events = run.stopsWithout(new Set(HEARTBEATS));
-    if (key < Infinity) return events.findLast((t) => t < key) ?? 0;
+    if (key < Infinity) return Math.max(from, events.findLast((t) => t < key) ?? 0);
+    if (from) return from;
     const { t, what } = run.steps;
     const first = (name) => t[what.indexOf(STEP_WHAT.indexOf(name))];
     return first("invoke") ?? first("deliver") ?? 0;
@@ -145,7 +188,7 @@ class PlayerView extends Surroundings {
   judged() {
     this.foot.fill();
     this.axis.setVerdicts();
-    this.data.key = null;
+    this.data.setRun();
   }
 
   /** Leave out a long rest in which nothing happens any more; the same for all runs. */
@@ -154,7 +197,7 @@ class PlayerView extends Surroundings {
     for (const run of this.runs) {
       run.whole ??= run.duration;
       const step = roundStep(busy / 20 || 1);
-      run.duration = busy > 0 && busy < run.whole / 2 ? Math.ceil((busy * 1.05) / step) * step : run.whole;
+      run.duration = !this.view.zoom && busy > 0 && busy < run.whole / 2 ? Math.ceil((busy * 1.05) / step) * step : run.whole;
     }
   }
 
@@ -166,38 +209,32 @@ class PlayerView extends Surroundings {
     this.look += 1;
     this.marked = noMarks();
     this.t = clamp(this.t, 0, this.run.duration);
-    this.setHeight();
+    this.setRoom();
     // What changes the page comes before what reads sizes from it, so that it is laid out once.
+    this.story.fill();
+    this.bar.fill();
     this.head.fill();
     this.legend.fill();
     this.controls.fill();
     this.foot.fill();
-    this.data.setRun();
     this.guide.setRun();
+    this.data.setRun();
     this.spacetime.setRuns(this.runs);
     this.axis.setRuns();
     this.stage.setRuns(this.runs);
     this.markWhy();
   }
 
-  /** Both views of the moment are as high; on a full screen half of it, unless that is less. */
-  setHeight() {
-    const usual = this.view.height ?? this.defaultHeight();
-    this.stageHeight = this.isFullScreen ? Math.max(usual, Math.round(window.innerHeight / 2)) : usual;
-    const stacked = this.sizes.width < PHONE && !this.view.height; // under the cluster, it need not match
-    this.spacetime.box.style.minHeight = `${stacked ? Math.min(this.stageHeight, 340) : this.stageHeight}px`;
-  }
-
-  /** Enough for the longest column: at most five nodes of a role stand in one. */
-  defaultHeight() {
-    const counts = new Map();
-    for (const node of this.run.nodes) counts.set(node.role, (counts.get(node.role) ?? 0) + 1);
-    const most = counts.size > 1 ? Math.max(...counts.values()) : this.run.nodes.length > 8 ? 5 : 0;
-    const width = this.sizes.stage;
-    const rows = uprightRows(this.run.nodes, width);
-    if (rows) return 40 + 100 * rows;
-    const labeled = this.run.statuses.some(({ frames }) => frames[0]?.label) && most > 2; // a line more for each node
-    return (most > 4 ? 406 : most > 3 ? 356 : 304) + (labeled ? 60 : 0) + (width < PHONE ? 20 * Math.max(most, 2) : 0);
+  /** Say how much room the cluster and the data need. The style sheet fits that into the player. */
+  setRoom() {
+    const { nodes } = this.run;
+    const columns = new Set(nodes.map(({ x }) => Math.round(x * 7))).size;
+    const rows = Math.max(...nodes.map(({ role }) => nodes.filter((node) => node.role === role).length));
+    const { style, classList } = this.root;
+    style.setProperty("--ds-stage-height", `${this.view.height ?? (rows > 2 || nodes.length > 6 ? 420 : rows > 1 ? 320 : 240)}px`);
+    style.setProperty("--ds-phone-height", `${this.view.height ?? (nodes.length > 5 || columns > 4 ? 380 : rows > 1 ? 290 : 190)}px`);
+    style.setProperty("--ds-stage-share", nodes.length < 3 ? "0.5fr" : nodes.length < 4 ? "0.85fr" : nodes.length < 8 ? "1.25fr" : "1.6fr");
+    classList.toggle("ds-own-height", Boolean(this.view.height));
   }
 
   choose(index) {
@@ -259,7 +296,8 @@ class PlayerView extends Surroundings {
       if (next) this.noteLatency();
       if (!this.playing) return;
       this.advance(now);
-      this.drawMoving(now);
+      if (this.playing) this.drawMoving(now);
+      else this.drawNow();
       this.invalidate();
     });
   }
@@ -268,13 +306,23 @@ class PlayerView extends Surroundings {
       lay out what has changed until then. */
   drawNow() {
     this.hurried = false;
-    this.caption.show();
-    this.guide.show(this.t);
+    this.showWords();
     if (this.data.shown) this.data.draw(this.t);
     this.axis.draw(this.t);
     this.stage.draw(this.t);
-    if (!this.data.shown) this.spacetime.draw(this.t);
+    if (this.showsDiagram) this.spacetime.draw(this.t);
     if (!this.playing) this.stage.describe();
+  }
+
+  get showsDiagram() {
+    return this.inspecting && !this.data.shown;
+  }
+
+  showWords() {
+    this.caption.show();
+    this.guide.show(this.t);
+    this.story.show();
+    this.result.show(this.t);
   }
 
   /** One frame of a playing run: what moves. Words and fields change a few times a second. The
@@ -288,10 +336,10 @@ class PlayerView extends Surroundings {
     this.hurried = this.playing && now - (this.told ?? 0) < WORDS_MS;
     if (!this.hurried) this.told = now;
     this.stage.draw(this.t);
-    if (this.frames === 0 || !this.playing) (this.data.shown ? this.data : this.spacetime).draw(this.t);
-    this.guide.show(this.t);
-    this.axis.show(this.t);
-    if (!this.hurried) this.caption.show();
+    const panel = this.data.shown ? this.data : this.showsDiagram && this.spacetime;
+    if (panel && (this.frames === 0 || !this.playing)) panel.draw(this.t);
+    this.axis[this.hurried ? "show" : "draw"](this.t);
+    if (!this.hurried) this.showWords();
     this.hurried = false;
   }
 
@@ -307,6 +355,12 @@ class PlayerView extends Surroundings {
   askWhy(row) {
     this.menu.close();
     this.send({ do: "why", operation: this.run.ops.id[row], future: this.looking });
+  }
+
+  /** Open the menu of this name above its button. */
+  openMenu(name, opener) {
+    this.pause();
+    this.menu[name](opener);
   }
 
   openNodeMenu(index, opener) {
@@ -371,7 +425,7 @@ class PlayerView extends Surroundings {
       this.marked.ops.add(op);
       this.marked.nodes.add(this.run.ops.client[op]);
     }
-    this.goTo(verdict.at ?? this.t);
+    this.goTo(sinceOf(verdict) ?? this.t);
     this.showMarked();
   }
 
@@ -405,11 +459,12 @@ class PlayerView extends Surroundings {
       k: () => this.toggle(),
       n: () => this.guide.step(1),
       p: () => this.guide.step(-1),
+      i: () => this.toggleInspect(),
       f: () => this.toggleFullScreen(),
       ArrowLeft: () => this.stepTo(-1, true),
       ArrowRight: () => this.stepTo(1, true),
-      Home: () => this.goTo(0),
-      End: () => this.goTo(this.run.duration),
+      Home: () => this.goTo(this.stretch[0]),
+      End: () => this.goTo(this.stretch[1]),
       Escape: () => { this.marked = noMarks(); this.invalidate(); },
     }[event.key];
     if (!act) return;

@@ -6,7 +6,7 @@ import pytest
 from lesson_code_support import lesson_code, solved
 
 from dsviz import Crash, hunt
-from dsviz.concepts.failover import demos, missions, stops
+from dsviz.concepts.failover import demos, missions
 from dsviz.draw.data import sections_at
 
 
@@ -53,7 +53,7 @@ def test_only_the_fenced_storage_refuses_the_late_write(code):
     plain, fenced = (demos.paused_worker(kind()) for kind in (code.Storage, code.FencedStorage))
     assert [demos.last_writer(one.run(1)) for one in (plain, fenced)] == ["h1", "h2"]
     trace = plain.run(1, views=True)
-    sections = sections_at(trace.views, stops.PAUSE[-1][0], plain.judge(trace))
+    sections = sections_at(trace.views, trace.duration, plain.judge(trace))
     [row] = next(one for one in sections if one["title"] == "Accepted writes")["rows"]
     assert [row["cells"][place][0] for place in row["bad"]] == ["h1, token 1"]
 

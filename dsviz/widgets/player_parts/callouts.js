@@ -1,0 +1,69 @@
+// Labels that point at a node and say what is wrong with it.
+
+import { ruler, textWidth } from "./canvas.js";
+import { overlap, placesAround, tracePath } from "./geometry.js";
+import { FONT } from "./helpers.js";
+import { drawIcon } from "./icons.js";
+import { wrapped } from "./labels.js";
+
+const CALLOUT_FONT = `700 12px ${FONT}`;
+const TONES = {
+  bad: { colour: "vermilion", fill: "fill_alarm", icon: "cross" },
+  good: { colour: "green", fill: "background", icon: "check" },
+  slow: { colour: "amber", fill: "side_one", icon: "hourglass" },
+  fault: { colour: "amber", fill: "background", icon: "wall" },
+};
+
+/** Find a place for each callout. Where nothing is free, it hides a node's text rather than a node. */
+export function placeCallouts(stage, callouts) {
+  const placed = [];
+  const texts = stage.labelBoxes.filter(Boolean);
+  const arrows = stage.wrongAnswers.flatMap(([src, dst]) => [0.1, 0.3, 0.5, 0.7, 0.85, 1].map((f) => ({ ...stage.routes.along(src, dst, f), half: { x: 8, y: 8 } })));
+  const covered = (box, others) => others.reduce((sum, other) => sum + overlap(box, other), 0);
+  for (const callout of callouts) {
+    const anchor = stage.spots[callout.node] ?? { x: 0, y: 0 };
+    const gaps = [7, 22, 40, 62, 90].map((gap) => stage.radius + gap);
+    const options = [210, 140, 96].flatMap((limit) => {
+      const rows = wrapped(callout.text, limit, CALLOUT_FONT);
+      // Digits change while a request waits, and the label must not hop about with them.
+      const half = { x: Math.max(...rows.map((row) => textWidth(ruler, row.replace(/\d/g, "0")))) / 2 + 16, y: 7.5 * rows.length + 4 };
+      return placesAround(anchor, half, callout.node < 0 ? [0, ...gaps] : gaps, stage).map((box) => ({ ...callout, ...box, rows }));
+    });
+    const away = (box, { x, y }) => Math.hypot(Math.max(Math.abs(box.x - x) - box.half.x, 0), Math.max(Math.abs(box.y - y) - box.half.y, 0));
+    const cost = (box) => {
+      const misleading = callout.node >= 0 && stage.spots.some((spot) => away(box, spot) < away(box, anchor) - 4);
+      return 50 * covered(box, [...stage.nodeBoxes, ...placed]) + 0.4 * covered(box, texts) + 0.2 * covered(box, arrows)
+        + away(box, anchor) + 9 * box.rows.length + (misleading ? 30 : 0);
+    };
+    const costs = options.map(cost);
+    placed.push(options[costs.indexOf(Math.min(...costs))]);
+  }
+  return placed;
+}
+
+export function drawCallouts(ctx, stage) {
+  const { c } = stage;
+  for (const { x, y, node, tone } of stage.callouts) {
+    if (node < 0) continue;
+    const spot = stage.spots[node];
+    const share = (stage.radius + 2) / Math.hypot(x - spot.x, y - spot.y);
+    tracePath(ctx, [{ x: spot.x + (x - spot.x) * share, y: spot.y + (y - spot.y) * share }, { x, y }]);
+    ctx.strokeStyle = c[TONES[tone].colour];
+    ctx.lineWidth = 1.5;
+    ctx.stroke();
+  }
+  for (const { x, y, half, rows, tone, icon } of stage.callouts) {
+    const look = TONES[tone];
+    ctx.beginPath();
+    ctx.roundRect(x - half.x + 1, y - half.y + 1, 2 * half.x - 2, 2 * half.y - 2, 9);
+    ctx.fillStyle = c[look.fill];
+    ctx.fill();
+    ctx.lineWidth = tone === "bad" ? 2 : 1.3;
+    ctx.strokeStyle = ctx.fillStyle = c[look.colour];
+    ctx.stroke();
+    drawIcon(ctx, icon ?? look.icon, x - half.x + 13, y, 13, c[look.colour], 3.2);
+    ctx.font = CALLOUT_FONT;
+    ctx.textAlign = "left";
+    rows.forEach((row, i) => ctx.fillText(row, x - half.x + 23, y - half.y + 15.5 + 15 * i));
+  }
+}

@@ -1,0 +1,48 @@
+// What has gone wrong by a moment of a run. dsviz/draw/_failure.py derives the marks of each check.
+
+import { ms } from "./helpers.js";
+
+/** When a violation can first be seen. A write is acknowledged long before it is lost. */
+export function sinceOf(verdict) {
+  return verdict.marks?.since ?? verdict.at;
+}
+
+/** The checks whose violation has happened by t, the latest last. Those from before a zoom's start belong to another story. */
+export function violationsAt(player, t) {
+  const [from] = player.stretch;
+  const happened = (verdict) => verdict.status === "violated" && from <= sinceOf(verdict) && sinceOf(verdict) <= t;
+  return player.run.verdicts.filter(happened).sort((a, b) => sinceOf(a) - sinceOf(b));
+}
+
+/** A guided run does not give away its ending, until the reader changes it. */
+export function keepsSecret(player, verdict) {
+  return verdict.status === "violated" && player.guide.stops.length > 0 && !player.looking && player.t < sinceOf(verdict);
+}
+
+/** The labels that stand beside nodes at t: {node, text, tone}, where node may be -1. */
+export function calloutsAt(player, t) {
+  const { run } = player;
+  const failures = violationsAt(player, t).flatMap((verdict) => (verdict.marks?.labels ?? []).map(({ node, text, bad }) => (
+    { node: run.names.indexOf(node), text, tone: bad ? "bad" : "good", past: player.guide.hasMovedOn(sinceOf(verdict)) }
+  )));
+  const errors = run.errors
+    .filter((error) => run.node(error.node, t).down?.from === error.t)
+    .map(({ node, error }) => ({ node, text: `raised ${error.split(":")[0]}`, tone: "bad" }));
+  const blamed = new Set(failures.filter(({ tone, past }) => tone === "bad" && !past).map(({ node }) => node));
+  return [...failures.filter(({ past }) => !past), ...errors, ...stallsAt(run, t).filter(({ node }) => !blamed.has(node))];
+}
+
+/** A label for each client that has been waiting too long. */
+function stallsAt(run, t) {
+  const { client, call, end } = run.ops;
+  const waits = new Map();
+  for (const row of run.stalled) {
+    if (call[row] + run.stall > t || t > (end[row] ?? Infinity) || run.node(client[row], t).down) continue;
+    waits.set(client[row], [...(waits.get(client[row]) ?? []), row]);
+  }
+  return [...waits].map(([node, [oldest, ...more]]) => {
+    const waited = ms(run.stall < 10 ? t - call[oldest] : Math.round(t - call[oldest]));
+    const what = more.length ? `${more.length + 1} requests` : run.text(run.ops.f[oldest]);
+    return { node, text: `${what} stalled for ${waited}`, tone: "slow" };
+  });
+}

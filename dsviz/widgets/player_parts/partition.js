@@ -1,0 +1,45 @@
+// A network partition: each side stands on a tint of its own, so that no line crosses a working link.
+
+import { convexHull, distanceToPath, insidePolygon, tracePath } from "./geometry.js";
+
+const TINTS = ["side_one", "side_other"];
+
+/** The nodes of the two sides, the smaller one first. */
+export function sidesOf(wall, count) {
+  const rest = wall.b.length ? wall.b : [...Array(count).keys()].filter((i) => !wall.a.includes(i));
+  return [wall.a, rest].sort((a, b) => a.length - b.length);
+}
+
+export function drawPartition(ctx, stage, wall) {
+  const { spots, radius, c } = stage;
+  const sides = sidesOf(wall, spots.length);
+  const reach = radius + 15;
+  const areas = sides.map((side) => {
+    const hull = convexHull(side.map((i) => spots[i]));
+    const outline = [...hull, hull[0]];
+    const outsiders = spots.filter((_, i) => !side.includes(i));
+    const alone = outsiders.every((spot) => !insidePolygon(spot, hull) && distanceToPath(spot, outline) > reach + radius);
+    // Where the sides interleave, a band along its links holds a side together.
+    const bands = stage.edges.filter((edge) => edge.every((i) => side.includes(i))).map(([a, b]) => stage.routes.link(a, b));
+    return { outline: alone && outline, bands };
+  });
+  const tint = (points, number, width, grow) => {
+    ctx.strokeStyle = ctx.fillStyle = grow ? c[number ? "blue" : "amber"] : c[TINTS[number]];
+    ctx.lineWidth = width + grow;
+    tracePath(ctx, points.length > 1 && points.some((point) => point !== points[0]) ? points : [points[0], { x: points[0].x + 0.1, y: points[0].y }]);
+    ctx.stroke();
+  };
+  ctx.save();
+  ctx.lineCap = ctx.lineJoin = "round";
+  for (const number of [1, 0]) {
+    const { outline, bands } = areas[number];
+    for (const grow of [2, 0]) { // first a little larger, which leaves a border
+      if (outline) {
+        tint(outline, number, 2 * reach, grow);
+        ctx.fill();
+      } else for (const band of bands) tint(band, number, 12, grow);
+      for (const node of sides[number]) tint([spots[node]], number, outline ? 2 * reach : 2 * radius + 20, grow);
+    }
+  }
+  ctx.restore();
+}

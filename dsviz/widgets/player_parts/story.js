@@ -1,0 +1,28 @@
+// The top of the player: which run this is, the narration or what is happening, and the tasks.
+
+import { h, write } from "./helpers.js";
+
+export class Story {
+  constructor(player, parent) {
+    this.player = player;
+    this.title = h("span", { class: "ds-title" });
+    this.place = h("span", {});
+    this.text = h("div", { class: "ds-narration" });
+    this.box = h("div", { class: "ds-story" }, h("div", { class: "ds-kicker" }, this.title, this.place), this.text);
+    parent.append(this.box);
+  }
+
+  fill() {
+    const { view, root } = this.player;
+    write(this.title, view.title);
+    root.setAttribute("aria-label", `Player: ${view.title}`);
+  }
+
+  show() {
+    const { guide, looking, view } = this.player;
+    const whatIf = looking ? view.tabs.find((tab) => tab.number === looking).name : "";
+    const hidden = view.untrue && !looking ? `${view.untrue} ${view.untrue > 1 ? "stops are" : "stop is"} hidden, because this code runs differently` : "";
+    write(this.place, [whatIf, guide.place, hidden].filter(Boolean).map((part) => ` · ${part}`).join(""));
+    this.box.classList.toggle("ds-narrated", guide.speaks);
+  }
+}
