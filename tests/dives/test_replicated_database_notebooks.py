@@ -3,6 +3,7 @@
 from itertools import combinations
 
 import pytest
+from game_day_support import INCIDENTS, check_the_player
 from lesson_code_support import lesson_code
 from lesson_engines_support import EngineTests
 
@@ -158,3 +159,9 @@ class TestPostgres(EngineTests):
         assert "another session sees: 1" in after
         assert "duplicate key" in after
         assert "new primary: 0" in after
+
+
+@pytest.mark.parametrize("incident", INCIDENTS)
+def test_the_player_of_an_incident_shows_all_its_stops(incident):
+    violated = dict.fromkeys(("G3", "G5"), ("own writes are seen",))
+    check_the_player(FOLDER, incident, violated.get(incident, ()))

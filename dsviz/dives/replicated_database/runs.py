@@ -58,14 +58,19 @@ def acked_writes_stay(trace: Trace) -> Verdict:
 @labeled("read your writes")
 def own_writes_are_seen(trace: Trace) -> Verdict:
     """Judge: who looks for a write that it was told is done finds it."""
-    name, pairs = "own writes are seen", missed(trace)
+    return _own_writes_are_seen(trace, 0.0)
+
+
+def _own_writes_are_seen(trace: Trace, since: float) -> Verdict:
+    name = "own writes are seen"
+    pairs = [(own, read) for own, read in missed(trace) if (read.return_ms or 0.0) >= since]
     if not pairs:
         return Verdict(name, "ok", "Every client saw its own writes.")
     own, read = pairs[0]
     text = f"{read.process} did not find {read.key} at {read.return_ms:,.0f} ms, although its "
     text += f"write was acknowledged at {own.return_ms:,.0f} ms."
     events = events_of(trace, own.id, read.id)
-    return Verdict(name, "violated", text, read.return_ms, events, (own.id, read.id))
+    return Verdict(name, "violated", text, read.return_ms, events, (own.id, read.id), tag="stale")
 
 
 def broken(trace: Trace) -> dict[str, list[float]]:
@@ -202,7 +207,8 @@ def dashboard(trace: Trace, incident: str) -> dict[str, Any]:
     since, until, _ = INCIDENTS[incident]
     lines = {"replay lag of c, records": behind(trace)}
     lamps = dict(zip(INVARIANTS, broken(trace).values(), strict=True))
-    return {"since": since, "until": until, "lamps": lamps, "lines": lines}
+    responses = {"commits": "write", "reads": "read"}
+    return {"since": since, "until": until, "responses": responses, "lamps": lamps, "lines": lines}
 
 
 def cost(trace: Trace, incident: str) -> str:

@@ -30,6 +30,7 @@ def dashboard(
     since: float = 0.0,
     until: float | None = None,
     *,
+    responses: Mapping[str, str] | None = None,
     lines: Mapping[str, Sequence[Point]] | None = None,
     lamps: Mapping[str, Sequence[float]] | None = None,
     title: str = "Dashboard",
@@ -40,6 +41,9 @@ def dashboard(
     From top to bottom: what clients were told, by outcome; the longest wait; each of `lines` (a
     name and its points, as `trace.shown` returns them); each promise of `lamps` with the moments,
     in ms, at which it was broken; the faults. Raises DsvizError for a window without operations.
+
+    `responses` replaces the first panel with one for each kind of operation that it names, as in
+    ``{"commits": "write", "reads": "read"}``.
     """
     end = trace.duration if until is None else until
     operations = [op for op in trace.history() if since <= (op.call_ms or 0.0) < end]
@@ -49,14 +53,18 @@ def dashboard(
     broken = {
         name: [at for at in moments if since <= at < end] for name, moments in (lamps or {}).items()
     }
-    panels = 2 + len(lines or {})
+    kinds = (responses or {}).items()
+    answers = {name: [op for op in ended if op.f == f] for name, f in kinds} or {"responses": ended}
+    panels = len(answers) + 1 + len(lines or {})
     tracks = _tracks(_faults(trace, since, end), end)
     height = 28 + panels * (PANEL + GAP) + LAMP * len(broken) + 22 * len(tracks)
     said = _caption(operations, broken, since, end)
     sheet = Sheet(WIDTH, height, theme=theme, title=title, caption=said)
-    _outcome_key(sheet, ended, _width(since, end))
-    x, top = Scale(since, end, LEFT, WIDTH - 8), 36.0
-    _answers(sheet, ended, x, top)
+    _outcome_key(sheet, [op for ops in answers.values() for op in ops], _width(since, end))
+    x, top = Scale(since, end, LEFT, WIDTH - 8), 36.0 - PANEL - GAP
+    for name, ops in answers.items():
+        top += PANEL + GAP
+        _answers(sheet, name, ops, x, top)
     waits = {"max latency, ms": _waits(operations, since, end), **(lines or {})}
     for name, points in waits.items():
         top += PANEL + GAP
@@ -105,7 +113,7 @@ def _over(fault: Mapping[str, Any], trace: Trace) -> float | None:
     return None
 
 
-def _answers(sheet: Sheet, ended: Sequence[Operation], x: Scale, top: float) -> None:
+def _answers(sheet: Sheet, name: str, ended: Sequence[Operation], x: Scale, top: float) -> None:
     """Stack what clients were told in each bar's time: an outage is a gap."""
     width = _width(x.low, x.high)
     counts = [[0, 0, 0] for _ in range(math.ceil((x.high - x.low) / width - 1e-9))]
@@ -113,7 +121,7 @@ def _answers(sheet: Sheet, ended: Sequence[Operation], x: Scale, top: float) -> 
         slot = min(len(counts) - 1, int(((op.return_ms or 0.0) - x.low) / width))
         counts[slot][("ok", "fail", "info").index(op.status)] += 1
     y = Scale(0, max(max(map(sum, counts)), 1) * 1.05, top + PANEL, top)
-    _axis(sheet, "responses", y, top)
+    _axis(sheet, name, y, top)
     _stacks(sheet, counts, width, Scale(0, x.high - x.low, x.start, x.end), y)
 
 

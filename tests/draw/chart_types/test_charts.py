@@ -347,6 +347,15 @@ def test_dashboard(run, theme):
     assert picture.caption.startswith("Between 0 and 300 ms, ")
 
 
+def test_a_dashboard_can_have_a_panel_for_each_kind_of_operation(run):
+    def said(**responses):
+        return set(words(charts.dashboard(run, 0, 300, responses=responses)))
+
+    assert {"commits", "reads"} <= said(commits="write", reads="read")
+    assert "responses" not in said(commits="write")
+    assert said(responses="write") != said()
+
+
 def test_on_a_dashboard_a_power_loss_lasts_until_its_last_restart():
     faults = PowerLoss(("r1", "r2"), 50), Restart("r1", 80), Restart("r2", 120)
     bars = chart_dashboard._faults(inversion().run(1, faults=faults), 0, 300)
