@@ -3,6 +3,7 @@
 from itertools import product
 
 import pytest
+from game_day_support import INCIDENTS, check_the_player
 from lesson_code_support import lesson_code
 
 from dsviz.concepts.producer_acks.checks import lost, twice
@@ -94,3 +95,9 @@ def test_replicas_and_controllers_must_both_be_spread_over_the_racks(build):
 def test_three_replicas_in_two_racks_cannot_survive_both():
     for placement in product("AB", repeat=3):
         assert min(map(placement.count, "AB")) < racks.MIN_INSYNC
+
+
+@pytest.mark.parametrize("incident", INCIDENTS)
+def test_the_player_of_an_incident_shows_all_its_stops(incident):
+    violated = {"G5": ["acked records survive"]}
+    check_the_player(FOLDER, incident, violated.get(incident, ()))

@@ -109,6 +109,10 @@ _VIOLATIONS = {
     "somebody does it": "An acknowledged order was never processed. It was acknowledged",
     "who is replaced does nothing": "A zombie consumer processed an order",
 }
+_TAGS = {
+    "somebody does it": "order never processed",
+    "who is replaced does nothing": "write from a zombie consumer",
+}
 
 
 @labeled("orders are processed")
@@ -118,7 +122,7 @@ def somebody_does_it(trace: Trace) -> Verdict:
         if times:
             more = f" ({len(times)} violations in total)." if times[1:] else "."
             text = f"{_VIOLATIONS[promise]} at {times[0]:,.0f} ms{more}"
-            return Verdict("orders get done", "violated", text, times[0])
+            return Verdict("orders get done", "violated", text, times[0], tag=_TAGS[promise])
     return Verdict("orders get done", "ok", "Every acknowledged order was processed.")
 
 
