@@ -1,6 +1,7 @@
 """What the notebooks of deep dive C say about the code on their pages."""
 
 import pytest
+from game_day_support import INCIDENTS, check_the_player
 from lesson_code_support import lesson_code, solved
 
 from dsviz import hunt
@@ -77,3 +78,8 @@ def test_a_handler_that_skips_an_unknown_event_sells_a_seat_twice(build):
     handlers = (build.HandlerV1(), build.StrictHandlerV1(), build.HandlerV2())
     answers = [one.hold(build.after_group_booking(), "bob", "A7") for one in handlers]
     assert answers == ["held", "error: unknown event type", "taken"]
+
+
+@pytest.mark.parametrize("incident", INCIDENTS)
+def test_the_player_of_an_incident_shows_all_its_stops(incident):
+    check_the_player("deep-dives/C-ordering-service", incident)

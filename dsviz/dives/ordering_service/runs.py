@@ -89,6 +89,13 @@ _VIOLATIONS = {
     "a mail is sent once": "A duplicate email was sent",
     "who is refused does not pay": "An order that had been charged was rejected",
 }
+_TAGS = {
+    "a seat is sold once": "seat sold twice",
+    "an order is sold once": "two seats for one order",
+    "an order is charged once": "card charged twice",
+    "a mail is sent once": "email sent twice",
+    "who is refused does not pay": "charged, but rejected",
+}
 
 
 @labeled("invariants hold")
@@ -98,7 +105,7 @@ def all_is_kept(trace: Trace) -> Verdict:
         if times:
             said = f"{_VIOLATIONS[promise]} at {times[0]:,.0f} ms"
             said += f" ({len(times)} violations in total)." if times[1:] else "."
-            return Verdict("promises are kept", "violated", said, times[0])
+            return Verdict("promises are kept", "violated", said, times[0], tag=_TAGS[promise])
     return Verdict("promises are kept", "ok", "All invariants held.")
 
 
