@@ -3,6 +3,7 @@
 from collections import Counter
 
 import pytest
+from game_day_support import INCIDENTS, check_the_player
 from lesson_code_support import lesson_code, solved
 
 from dsviz.dives.stream_processor import backpressure, runs, sink, windows
@@ -129,3 +130,9 @@ def test_a_delay_above_the_checkpoint_timeout_causes_a_restart_loop():
     run = runs.job("slow", slow, 4000, ctl=Job(gives_up=700)).run(1)
     assert run.shown("ctl", "checkpoint")[-1][1] == 0
     assert run.shown("ctl", "epoch")[-1][1] > 3
+
+
+@pytest.mark.parametrize("incident", INCIDENTS)
+def test_the_player_of_an_incident_shows_all_its_stops(incident):
+    violated = {"G5": ["results are right"]}
+    check_the_player(FOLDER, incident, violated.get(incident, ()))

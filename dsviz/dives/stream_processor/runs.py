@@ -70,6 +70,11 @@ _VIOLATIONS = {
     "no payment is left out": "A payment's result was missing",
     "each count is right": "A result had the wrong count",
 }
+_TAGS = {
+    "a payment has one result": "duplicate results",
+    "no payment is left out": "results missing",
+    "each count is right": "wrong count",
+}
 
 
 @labeled("results are correct")
@@ -79,7 +84,10 @@ def all_is_kept(trace: Trace) -> Verdict:
         if times:
             said = f"{_VIOLATIONS[promise]} at {times[0]:,.0f} ms"
             said += f" ({len(times)} violations in total)." if times[1:] else "."
-            return Verdict("results are right", "violated", said, times[0])
+            reads = trace.select("deliver", kind="results")
+            events = tuple(read.seq for read in reads if read.time == times[0])
+            tag = _TAGS[promise]
+            return Verdict("results are right", "violated", said, times[0], events, tag=tag)
     return Verdict("results are right", "ok", "All results so far are correct.")
 
 
