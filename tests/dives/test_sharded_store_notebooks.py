@@ -1,6 +1,7 @@
 """What the notebooks of deep dive E say about the code on their pages."""
 
 import pytest
+from game_day_support import INCIDENTS, check_the_player
 from lesson_code_support import lesson_code
 
 from dsviz.dives.sharded_store import follower_reads, runs, splitting, transactions
@@ -110,3 +111,9 @@ def test_who_leads_on_the_game_day_and_who_reads_stale_values():
     stale = too_few(run)
     assert {read.process for read in stale} == {"ub"}
     assert max(read.return_ms for read in stale) - runs.first_wrong(run) == 1000
+
+
+@pytest.mark.parametrize("incident", INCIDENTS)
+def test_the_player_of_an_incident_shows_all_its_stops(incident):
+    violated = {"G5": ["promises are kept"]}
+    check_the_player(FOLDER, incident, violated.get(incident, ()))

@@ -33,12 +33,16 @@ def too_many(trace: Trace) -> int:
     return sum(max(0, more) for more in last.values())
 
 
+def _wrong_reads(trace: Trace) -> dict[str, list[Operation]]:
+    twice = [read for read, _, most in judged(trace) if (read.result or 0) > most]
+    return {"reads lack no add": too_few(trace), "an add counts once": twice}
+
+
 def broken(trace: Trace) -> dict[str, list[float]]:
     """Return when each promise was broken, in ms: the lamps of the dashboard."""
-    twice = [read for read, _, most in judged(trace) if (read.result or 0) > most]
     return {
-        "reads lack no add": [read.return_ms or 0.0 for read in too_few(trace)],
-        "an add counts once": [read.return_ms or 0.0 for read in twice],
+        promise: [read.return_ms or 0.0 for read in reads]
+        for promise, reads in _wrong_reads(trace).items()
     }
 
 
@@ -46,14 +50,17 @@ _VIOLATIONS = {
     "reads lack no add": "A read missed an acknowledged increment",
     "an add counts once": "A read counted an increment twice",
 }
+_TAGS = {"reads lack no add": "stale", "an add counts once": "counted twice"}
 
 
 @labeled("invariants hold")
 def all_is_kept(trace: Trace) -> Verdict:
     """Judge both promises."""
-    for promise, times in broken(trace).items():
-        if times:
-            said = f"{_VIOLATIONS[promise]} at {min(times):,.0f} ms"
-            said += f" ({len(times)} violations in total)." if times[1:] else "."
-            return Verdict("promises are kept", "violated", said, min(times))
+    for promise, reads in _wrong_reads(trace).items():
+        if reads:
+            first = min(reads, key=lambda read: read.return_ms or 0.0)
+            at, tag = first.return_ms, _TAGS[promise]
+            said = f"{_VIOLATIONS[promise]} at {at:,.0f} ms"
+            said += f" ({len(reads)} violations in total)." if reads[1:] else "."
+            return Verdict("promises are kept", "violated", said, at, (), (first.id,), tag=tag)
     return Verdict("promises are kept", "ok", "Both invariants held.")
