@@ -151,6 +151,10 @@ MODULES = {
 PACKAGES = ("systems", "grading.labs")
 #: What moved out of a module that is still there: its full old name → the module it is in now.
 NAMES = {
+    "draw.moment.brief": "withdrawn.stills",
+    "draw.walls.BENDS": "withdrawn.stills",
+    "draw.walls.CLEAR": "withdrawn.stills",
+    "widgets.stored.film_strip": "withdrawn.stills",
     "grading.sandbox.stand_in.MAX_EFFECTS": "grading.sandbox.answer",
     **{
         f"authoring.anatomy.{name}": "authoring.withdrawn"

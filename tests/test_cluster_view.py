@@ -1,7 +1,9 @@
 """A cluster that can be read at a glance: its layout, leaders, timers, heartbeats, and why."""
 
 import math
+from itertools import combinations, permutations
 
+import numpy
 import pytest
 from matplotlib.path import Path
 
@@ -28,14 +30,27 @@ def test_peers_stand_in_a_circle_beside_their_client(calm):
 
 
 @pytest.mark.parametrize("side", [("c1", "s2"), ("c1", "s2", "s4"), ("s1", "s3"), ("s2", "s3")])
-def test_a_still_draws_one_boundary_between_the_sides_of_a_partition(calm, side):
+def test_a_tint_covers_the_nodes_and_links_of_its_side_and_no_other_node(calm, side):
     box = (0, 0, 700, 420)
     stage = Stage(None, box, spread(layout(calm.nodes), box, 1.0), {})
-    others = [name for name in calm.nodes if name not in side]
-    [line], encloses = boundary(stage, side, others)
-    if encloses:
-        inside = {name for name, place in stage.places.items() if Path(line).contains_point(place)}
-        assert inside == set(side)
+    lines, _ = boundary(stage, side, [name for name in calm.nodes if name not in side])
+
+    def tinted(point):  # a line within another one is a hole
+        return sum(Path(line).contains_point(point) for line in lines) % 2
+
+    assert {name for name, place in stage.places.items() if tinted(place)} == set(side)
+    for ends in combinations(side, 2):
+        assert all(tinted(stage.along(*ends, share)) for share in numpy.linspace(0, 1, 30))
+
+
+def test_a_link_bends_around_a_node_in_between():
+    places = {"a": (50, 150), "b": (250, 150), "c": (450, 150)}
+    stage = Stage(None, (0, 0, 500, 300), places, {})
+    for src, dst, other in permutations(places):
+        points = [stage.along(src, dst, share) for share in numpy.linspace(0, 1, 50)]
+        assert min(math.dist(point, places[other]) for point in points) > stage.radius + 8
+    assert stage.along("a", "b", 0.5) == (150, 150)
+    assert stage.along("a", "c", 0.3) == pytest.approx(stage.along("c", "a", 0.7))
 
 
 def test_only_the_leader_stands_out(calm):

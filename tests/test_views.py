@@ -11,6 +11,7 @@ from dsviz import Crash, DsvizError, Node, Player, Restart, Scenario, film_strip
 from dsviz.concepts.consensus import runs as raft
 from dsviz.concepts.cqrs import runs as shop
 from dsviz.concepts.idempotence import missions as payments
+from dsviz.draw._scene import scene
 from dsviz.draw.data import sections_at
 
 TRACE = SCENARIO.run(1, views=True)
@@ -148,12 +149,11 @@ def test_a_guided_player_opens_at_its_first_stop():
     assert Player(SCENARIO, stops=STOPS, at=5)._view["at"] == 5
 
 
-def test_the_still_of_a_guided_player_shows_its_middle_and_last_stops():
-    player = Player(SCENARIO, stops=STOPS)
-    captions = {80: "The second.", 150: "The last."}
-    strip = film_strip(player.trace, player.verdicts, moments=[80, 150], captions=captions)
-    expected = strip.png(1.0)
-    assert player._repr_mimebundle_()[0]["image/png"] == expected
+def test_the_still_of_a_guided_player_shows_its_decisive_stop():
+    player = Player(SCENARIO, stops=[*STOPS, (190, "After", "The failure is old by now.")])
+    still = scene(player.trace, player.verdicts, player._view["stops"][0])
+    assert still.caption == "Late. The last."
+    assert player._repr_mimebundle_()[0]["image/png"] == still.png(1.0)
 
 
 def test_narration_ends_where_the_faults_differ_from_the_script():

@@ -6,9 +6,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
 from dsviz.draw import glyphs
+from dsviz.draw._emphasis import emphasis_at, marked_sections, since, violations_of
+from dsviz.draw._icons import icon_of
 from dsviz.draw.captioned import captioned
 from dsviz.draw.columns import columns_of
-from dsviz.draw.data import described, sections_at
+from dsviz.draw.data import described
 from dsviz.draw.data_still import draw_sections, height_of
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.frames import Frame, frame, key_moments
@@ -46,7 +48,8 @@ def cluster(trace: Trace, at: float = 0.0, *, theme: str = "light") -> Picture:
         caption=said,
     )
     box = (0.0, over, WIDTH, high)
-    draw_moment(Stage(sheet, box, spread(places, box, 1.0), _styles(data)), moment)
+    stage = Stage(sheet, box, spread(places, box, 1.0), _styles(data))
+    draw_moment(stage, moment, emphasis_at(trace, at))
     _legend(sheet, high + LEGEND / 2 + 4, data, [moment])
     return sheet.finish(said, f"The cluster in the run {quoted(trace.name)}. {said}")
 
@@ -86,7 +89,8 @@ def film_strip(
     stage_high = over + height_for(places, PANEL - 12, SMALL)
     rows = [range(i, min(i + across, len(times))) for i in range(0, len(times), across)]
     heads = [34 + 16 * max(len(words[i]) for i in row) for row in rows]
-    held = [sections_at(trace.views, time, verdicts) for time in times]
+    violations = violations_of(trace, verdicts)
+    held = [marked_sections(trace, time, violations) for time in times]
     data_high = max(map(height_of, held)) + (6 if trace.views else 0)
     high = sum(heads) + len(rows) * (stage_high + data_high + GAP)
     said = caption(trace, verdicts)
@@ -98,7 +102,7 @@ def film_strip(
         subtitle=f"seed {trace.seed} · {_moments(len(times))} of a {trace.duration:,g} ms run",
         caption=said,
     )
-    _axis(sheet, trace, data, times, verdicts)
+    _axis(sheet, trace, data, times, map(since, violations))
     top = AXIS
     for row, head in zip(rows, heads, strict=True):
         for column, number in enumerate(row):
@@ -108,7 +112,8 @@ def film_strip(
             _panel_head(sheet, left + 12, top, number, times[number], words[number])
             inner = (left + 6, top + head - 2 + over, left + PANEL - 6, box[3] - data_high - 2)
             at = spread(places, inner, SMALL)
-            draw_moment(Stage(sheet, inner, at, _styles(data), SMALL), frames[number])
+            emphasis = emphasis_at(trace, times[number], violations)
+            draw_moment(Stage(sheet, inner, at, _styles(data), SMALL), frames[number], emphasis)
             draw_sections(sheet, held[number], left + 12, box[3] - data_high, PANEL - 24)
         top += head + stage_high + data_high + GAP
     _legend(sheet, top + LEGEND / 2 - 6, data, frames)
@@ -190,7 +195,7 @@ def _axis(
     trace: Trace,
     data: Mapping[str, Any],
     times: Sequence[float],
-    verdicts: Iterable[Any],
+    violations: Iterable[float],
 ) -> None:
     """The run from left to right: when the moments are, the faults, and the violations."""
     left, right, y = 10.0, sheet.width - text_width(f"{trace.duration:,g} ms", 11) - 14, 21.0
@@ -207,10 +212,8 @@ def _axis(
         sheet.line([(x, y - 2), (x, y + 9)], colour="fault", width=2.2, z=3)
         if fault["what"] in ("Crash", "PowerLoss"):
             glyphs.crash_badge(sheet, x, y + 10, 6, z=3.5)
-    for verdict in verdicts:
-        if verdict.at is not None:
-            x = at(verdict.at)
-            sheet.shape([(x, y + 3), (x - 7, y + 15), (x + 7, y + 15)], fill="violated", z=4)
+    for x in map(at, violations):
+        sheet.shape([(x, y + 3), (x - 7, y + 15), (x + 7, y + 15)], fill="violated", z=4)
     discs = apart([at(t) for t in times], [20] * len(times))
     for number, (time, x) in enumerate(zip(times, discs, strict=True)):
         sheet.line([(at(time), y), (x, y - 10)], colour="ink", width=2, z=5)
@@ -231,10 +234,12 @@ def _legend(sheet: Sheet, y: float, data: Mapping[str, Any], frames: Sequence[Fr
 
 
 def _signs(sheet: Sheet, data: Mapping[str, Any], frames: Sequence[Frame]) -> Iterable[tuple]:
-    roles = {node["role"]: node["shape"] for node in data["nodes"]}
-    for role, shape in roles.items():
-        path = _node_sign(sheet, shape)
-        yield path, role
+    roles: dict[str, list[str]] = {}
+    for node in data["nodes"]:  # a label may have given a node another icon than its role's
+        own = icon_of(node["role"]) == node["shape"]
+        roles.setdefault(node["shape"], []).append(node["role"] if own else node["shape"])
+    for shape, names in roles.items():
+        yield _node_sign(sheet, shape), ", ".join(dict.fromkeys(names))
     shown = [message for f in frames for message in f.messages]
     if any(len(f.messages) > LABELLED for f in frames):  # dots without labels: name the kinds
         present = {message.kind for message in shown}
@@ -248,7 +253,7 @@ def _signs(sheet: Sheet, data: Mapping[str, Any], frames: Sequence[Frame]) -> It
     states = {node.state for f in frames for node in f.nodes}
     if "changed" in states:
         yield (
-            lambda x, y: sheet.disc(x, y, 6, fill="fill_changed", edge="ink", width=2.6),
+            lambda x, y: sheet.disc(x, y, 6, fill="fill_active", edge="ink", width=2.6),
             "just changed",
         )
     if "down" in states:
@@ -264,9 +269,8 @@ def _signs(sheet: Sheet, data: Mapping[str, Any], frames: Sequence[Frame]) -> It
 
 
 def _node_sign(sheet: Sheet, shape: str) -> Any:
-    return lambda x, y: sheet.shape(
-        glyphs.node_path(shape, x, y, 6), fill="fill_node", edge="ink", width=1.4
-    )
+    look = {"fill": "fill_node", "edge": "ink", "width": 1.2}
+    return lambda x, y: glyphs._draw_icon(sheet, shape, (x, y), 7.5, blank=True, **look)
 
 
 def _line_sign(sheet: Sheet, dash: Sequence[float]) -> Any:

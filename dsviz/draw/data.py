@@ -11,11 +11,17 @@ Section = dict[str, Any]
 
 
 def sections_at(
-    tracks: Sequence[dict[str, Any]], t: float, verdicts: Iterable[Any] = (), places: int = 6
+    tracks: Sequence[dict[str, Any]],
+    t: float,
+    verdicts: Iterable[Any] = (),
+    places: int = 6,
+    *,
+    wanted: Sequence[Any] = (),
 ) -> list[Section]:
     """Return a section for each kind and title. A log shows at most `places` entries.
 
     Each row lists under `bad` which of its cells belong to a violation that has happened by `t`.
+    A log keeps those cells in view, and the `wanted` ones: pairs of a row and a number or text.
     """
     offending = [
         tuple(entry)
@@ -33,7 +39,7 @@ def sections_at(
     for (kind, title), members in groups.items():
         if kind == "log":
             positions = groups.get(("position", title), [])
-            section = _logs(members, positions, t, offending, places)
+            section = _logs(members, positions, t, [*offending, *wanted], places)
         elif kind not in ("position", "status"):
             rows = [row | {"node": one["node"]} for one, frame in members for row in frame["rows"]]
             section = members[0][1] | {"rows": rows}
@@ -44,7 +50,9 @@ def sections_at(
     return found
 
 
-def _logs(members: list[Any], positions: list[Any], t: float, bad: list[Any], most: int) -> Section:
+def _logs(
+    members: list[Any], positions: list[Any], t: float, named: list[Any], most: int
+) -> Section:
     first = members[0][1]["first"]
     markers = [
         [
@@ -57,8 +65,11 @@ def _logs(members: list[Any], positions: list[Any], t: float, bad: list[Any], mo
     ]
     wanted = [
         key - first
-        for row, key in bad
-        if isinstance(key, int) and any(track["row"] == row for track, _ in members)
+        if isinstance(key, int)
+        else _place_of(key, track["cells"][: frame["length"]], t)
+        for row, key in named
+        for track, frame in members
+        if track["row"] == row
     ]
     longest = max(frame["length"] for _, frame in members)
     wanted += [longest - 1, *(count - 1 for own in markers for _, count in own)]
@@ -83,6 +94,10 @@ def _logs(members: list[Any], positions: list[Any], t: float, bad: list[Any], mo
     return {"rows": rows, "columns": columns, "legend": members[0][1]["legend"]}
 
 
+def _place_of(text: str, cells: list[Any], t: float) -> int:
+    return next((p for p, history in enumerate(cells) if _cell_at(history, t)[0] == text), -1)
+
+
 def _cell_at(history: list[Any], t: float) -> list[Any]:
     return next(cell for since, cell in reversed(history) if since <= t)
 
@@ -101,4 +116,6 @@ def described(section: Section) -> str:
         texts = [cell[0] for cell in row["cells"] if cell]
         notes = [*(text for text, _ in row.get("markers", ())), row.get("note")]
         rows.append(f"{row['label']}: {', '.join(filter(None, [*texts, *notes]))}.")
+    if section.get("lost"):
+        rows.append(f"Lost: {', '.join(section['lost'])}.")
     return " ".join([f"{section['title']}.", *rows])

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from typing import Any
 
 from dsviz.draw.data import Row, Section
 from dsviz.draw.figure import Sheet
-from dsviz.draw.measure import fit, text_width
+from dsviz.draw.measure import Box, fit, text_width
 from dsviz.draw.theme import KIND_COLOURS
 
 TITLE, COLUMNS, ROW, MARKERS, RING = 22.0, 14.0, 27.0, 13.0, 130.0  # heights in px
@@ -22,6 +23,7 @@ def height_of(sections: Sequence[Section]) -> float:
         + COLUMNS * bool(section.get("columns"))
         + RING * bool(section.get("ring"))
         + sum(map(_row_height, section["rows"]))
+        + ROW * bool(section.get("lost"))
         for section in sections
     )
 
@@ -34,8 +36,9 @@ def draw_sections(
     sheet: Sheet, sections: Sequence[Section], left: float, y: float, width: float
 ) -> None:
     """Draw sections one below the other, from `y` down."""
-    labels = [row["label"] for section in sections for row in section["rows"]]
-    gutter = min(max((text_width(one, SIZE, True) for one in labels), default=0) + 10, width / 4)
+    labels = [_label(row) for section in sections for row in section["rows"]]
+    labels += ["lost" for section in sections if section.get("lost")]
+    gutter = min(max((text_width(one, SIZE, True) for one in labels), default=0) + 10, width / 3)
     for section in sections:
         title = sheet.text(left, y + 12, section["title"], size=11, bold=True, align="left")
         legend = fit(section.get("legend", ""), left + width - title[2] - 8, 9.5)
@@ -56,10 +59,37 @@ def draw_sections(
             y += RING
         for number, row in enumerate(rows):
             if not number or row["label"] != rows[number - 1]["label"]:
-                label = fit(row["label"], gutter - 6, SIZE)
-                sheet.text(left, y + 12, label, size=SIZE, bold=True, align="left")
+                label, dimmed = fit(_label(row), gutter - 6, SIZE, True), bool(row.get("dimmed"))
+                color = "soft" if dimmed else "ink"
+                sheet.text(
+                    left, y + 12, label, size=SIZE, bold=not dimmed, colour=color, align="left"
+                )
             _row(sheet, row, left + gutter, y, step, left + width)
             y += _row_height(row)
+        if section.get("lost"):
+            sheet.text(left, y + 12, "lost", size=SIZE, bold=True, colour="violated", align="left")
+            _lost(sheet, section["lost"], left + gutter, y, left + width)
+            y += ROW
+
+
+def _label(row: Row) -> str:
+    return f"{row['label']} (down)" if row.get("down") else str(row["label"])
+
+
+def _lost(sheet: Sheet, texts: Sequence[str], x: float, y: float, right: float) -> None:
+    """Draw lost records struck out, and count those that have no room."""
+    for number, text in enumerate(texts):
+        text = fit(text, 1.6 * WIDEST, SIZE, True)
+        end = x + text_width(text, SIZE, True) + 16
+        if number and end > right - 30 * (number < len(texts) - 1):
+            more = f"+{len(texts) - number}"
+            sheet.text(x + 2, y + 12, more, size=SIZE, bold=True, colour="violated", align="left")
+            return
+        box = (x, y, end, y + 24)
+        sheet.box(box, radius=4, fill="fill_alarm", edge="violated", width=1.4, dash=(3, 2))
+        sheet.text((x + end) / 2, y + 12, text, size=SIZE, bold=True, colour="violated")
+        sheet.line([(x + 5, y + 13), (end - 5, y + 13)], colour="violated", width=1.2, z=6)
+        x = end + 3
 
 
 def _row(sheet: Sheet, row: Row, left: float, y: float, step: float, right: float) -> None:
@@ -68,14 +98,7 @@ def _row(sheet: Sheet, row: Row, left: float, y: float, step: float, right: floa
         if cell is None:
             sheet.box(box, radius=4, edge="line", dash=(2, 2))
             continue
-        text, tag, color = cell[:3]
-        fill = sheet.mix("background", KIND_COLOURS[color], 0.2) if color >= 0 else "fill_node"
-        edge, width = ("violated", 2.6) if i in row["bad"] else ("edge", 1.0)
-        dash = (3, 2) if i >= row.get("solid", math.inf) else ()
-        sheet.box(box, radius=4, fill=fill, edge=edge, width=width, dash=dash, z=2)
-        sheet.text(box[0] + 3, y + 6, tag, size=7.5, colour="soft", align="left")
-        middle = (box[0] + box[2]) / 2
-        sheet.text(middle, y + (15 if tag else 12), fit(text, step - 7, SIZE), size=SIZE)
+        _cell(sheet, box, cell, row, i)
     x = left + step * len(row["cells"]) + 3
     colour = "amber" if row.get("warning") else "soft"
     note = fit(row["note"], right - x + 4, SIZE)
@@ -86,6 +109,27 @@ def _row(sheet: Sheet, row: Row, left: float, y: float, step: float, right: floa
         fits = x + 7 + text_width(text, 9.5) <= right
         at, align = (x + 7, "left") if fits else (x - 7, "right")
         sheet.text(at, top + 5, text, size=9.5, colour="blue", align=align)
+
+
+def _cell(sheet: Sheet, box: Box, cell: Sequence[Any], row: Row, place: int) -> None:
+    text, tag, color = cell[:3]
+    look = cell[3] if len(cell) > 3 else ""
+    fill = sheet.mix("background", KIND_COLOURS[color], 0.2) if color >= 0 else "fill_node"
+    edge, width, ink, faint = "edge", 1.0, "ink", "soft"
+    dash = (3, 2) if place >= row.get("solid", math.inf) else ()
+    if look == "tombstone":
+        fill, ink, faint = "ink", "background", "background"
+    elif look == "shadowed" or row.get("dimmed"):
+        fill = "background" if look else sheet.mix("background", fill, 0.35)
+        edge, ink = "edge" if dash else "line", "soft"
+    if place in row["bad"]:
+        edge, width = "violated", 2.6
+    elif place in row.get("pointed", ()):
+        edge, width = "ink", 2.4
+    sheet.box(box, radius=4, fill=fill, edge=edge, width=width, dash=dash, z=2)
+    sheet.text(box[0] + 3, box[1] + 6, tag, size=7.5, colour=faint, align="left")
+    middle, text = (box[0] + box[2]) / 2, fit(text, box[2] - box[0] - 4, SIZE)
+    sheet.text(middle, box[1] + (15 if tag else 12), text, size=SIZE, colour=ink)
 
 
 def _ring(sheet: Sheet, points: Sequence[Sequence[float]], x: float, y: float) -> None:

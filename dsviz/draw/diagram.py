@@ -44,9 +44,8 @@ class Diagram:
 def draw_lanes(d: Diagram) -> None:
     shapes = {node["name"]: node["shape"] for node in d.data["nodes"]}
     for name, x in d.x.items():
-        d.sheet.shape(
-            glyphs.node_path(shapes[name], x, 11, 9), fill="fill_node", edge="ink", width=1.6, z=3
-        )
+        look = {"fill": "fill_node", "edge": "ink", "width": 1.4, "z": 3}
+        glyphs._draw_icon(d.sheet, shapes[name], (x, 11), 10, blank=True, **look)
         room = (d.right - LEFT) / len(d.x) - 4
         text = fit(name, room, 12.5, True)
         d.taken.append(d.sheet.text(x, 31, text, size=12.5, bold=True))

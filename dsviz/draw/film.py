@@ -8,6 +8,7 @@ same functions as the stills, so a film looks like them.
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
@@ -26,6 +27,7 @@ from dsviz.draw.moment import (
     ASIDE,
     LABELLED,
     STOPS,
+    _keep_free,
     draw_dot,
     draw_ground,
     draw_link_faults,
@@ -120,6 +122,8 @@ class Film:
         messages = [m for m in moment.messages if m.src != m.dst]
         dots = len(messages) > LABELLED
         heads = [self._way(picture, stage, message, dots) for message in messages]
+        for here in heads:
+            _keep_free(stage, here)
         for message, here in zip(messages, heads, strict=True):
             self._head(picture, stage, message, here, dots)
         return self._written(picture, moment)
@@ -144,10 +148,14 @@ class Film:
         times = self.evenly(round(12 * seconds)) if moments is None else list(moments)
         if not 0 < len(times) <= MOST_FRAMES:
             raise DsvizError(f"{len(times):,} frames: a GIF must have 1 to {MOST_FRAMES:,}")
-        first = self.image(times[0]).quantize(colors=128, dither=Image.Dither.NONE)
-        rest = (self.image(t).quantize(palette=first, dither=Image.Dither.NONE) for t in times[1:])
+        # The first frame alone lacks the colors of faults that begin later.
+        palette = strip(self, times[:: max(1, len(times) // 12)]).quantize(colors=255)
+        frames = (self.image(t).quantize(palette=palette, dither=Image.Dither.NONE) for t in times)
+        first = next(frames)
         pause = max(20, round(1000 * seconds / len(times)))
-        first.save(path, append_images=rest, save_all=True, duration=pause, loop=0, optimize=False)
+        first.save(
+            path, append_images=frames, save_all=True, duration=pause, loop=0, optimize=False
+        )
         return path
 
     def evenly(self, count: int) -> list[float]:
@@ -218,18 +226,17 @@ class Film:
         """Draw the way that a message has come; return where it is."""
         share = min(message.position, STOPS.get(message.fate, 1.0))
         src, dst = message.src, message.dst
-        here = stage.along(src, dst, share, ASIDE)
-        start = stage.along(src, dst, max(0.0, share - 0.16) if dots else 0.0, ASIDE)
+        path = stage._path(src, dst, max(0.0, share - 0.16) if dots else 0.0, share, ASIDE)
         colour, dash = stage.styles[message.kind]
 
         def whole(on: Stage) -> None:
-            ends = [on.along(src, dst, 0.0, ASIDE), on.along(src, dst, 1.0, ASIDE)]
-            on.sheet.line(ends, colour=colour, width=1.8, dash=() if dots else dash)
+            points = on._path(src, dst, 0.0, 1.0, ASIDE)
+            on.sheet.line(points, colour=colour, width=1.8, dash=() if dots else dash)
 
-        x, y = sorted((start[0], here[0])), sorted((start[1], here[1]))
-        within = (x[0] - 2, y[0] - 2, x[1] + 3, y[1] + 3)
+        xs, ys = zip(*path, strict=True)
+        within = (min(xs) - 2, min(ys) - 2, max(xs) + 3, max(ys) + 3)
         self._piece(("way", src, dst, message.kind, dots), whole).lay(picture, 0, 0, within)
-        return here
+        return path[-1]
 
     def _head(
         self, picture: Any, stage: Stage, message: MessageView, here: Point, dots: bool
@@ -244,17 +251,18 @@ class Film:
             )
             dot.lay(picture, *here)
             return
-        back = stage.along(message.src, message.dst, -0.2, ASIDE)
-        turned = (centre[0] + back[0] - here[0], centre[1] + back[1] - here[1])
+        stop = STOPS.get(message.fate, 1.0)
+        back = stage.along(message.src, message.dst, min(message.position, stop) - 0.02, ASIDE)
+        angle = round(math.atan2(back[1] - here[1], back[0] - here[0]), 1)
+        turned = (centre[0] + math.cos(angle), centre[1] + math.sin(angle))
         self._piece(
-            ("arrow", message.src, message.dst, colour),
-            lambda s: s.sheet.shape(arrow_head(centre, turned, 8), fill=colour),
+            ("arrow", angle, colour),
+            lambda s: s.sheet.shape(arrow_head(centre, turned, 10), fill=colour),
             centre,
         ).lay(picture, *here)
         spot = free_spot(stage, here, message.label, message)
         if spot is None:
             return
-        stop = STOPS.get(message.fate, 1.0)
         failed = message.position >= stop and stop < 1
         self._piece(
             ("pill", message.label, colour, dash, failed),
@@ -308,7 +316,7 @@ def _look(node: NodeView) -> tuple:
     """Return all that a node's picture depends on."""
     since = node.since if node.state in ("down", "paused") else None
     badges = bool(node.unsynced), node.skew, node.suffers
-    return node.name, node.state, node.label, *badges, since
+    return node.name, node.state, node.label, node.called, node.standing, *badges, since
 
 
 def _font(size: float, bold: bool) -> Font:

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from dsviz.draw._emphasis import since, violations_of
 from dsviz.draw.columns import (
     FATES,
     STEPS,
@@ -323,7 +324,9 @@ def key_moments(trace: Trace, verdicts: Iterable[Any] = (), n: int = 4) -> list[
     """
     data = columns_of(trace)
     flights, pace_ms = data["flights"], data["pace"]
-    wanted: list[float] = [v.at for v in verdicts if v.at is not None]
+    verdicts = list(verdicts)
+    wanted: list[float] = [since(violation) for violation in violations_of(trace, verdicts)]
+    wanted += [v.at for v in verdicts if v.at is not None and v.status != "violated"]
     wanted += [error["t"] for error in data["errors"]]
     wanted += [fault["at"] + pace_ms * 0.2 for fault in data["faults"]]
     middles = sorted(

@@ -7,9 +7,11 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
+from typing import Any
 
 from matplotlib.path import Path
 
+from dsviz.draw._icon_paths import ICONS, icon_path
 from dsviz.draw.figure import Sheet
 from dsviz.draw.measure import Point, circle, round_box
 
@@ -23,7 +25,9 @@ CORNERS = {
 
 def node_path(shape: str, x: float, y: float, radius: float) -> Path:
     """Return the outline of a node: shapes differ in form and look equally large."""
-    if shape == "circle" or shape not in (*CORNERS, "square", "diamond"):
+    if shape in ICONS:
+        return icon_path(ICONS[shape]["outline"], x, y, radius)
+    if shape == "circle":
         return circle(x, y, radius)
     if shape == "square":
         half = radius * 0.94
@@ -39,7 +43,28 @@ def node_path(shape: str, x: float, y: float, radius: float) -> Path:
 
 def room_inside(shape: str, radius: float) -> float:
     """Return how wide a name may be inside a node: a triangle is narrow where the name stands."""
+    if shape in ICONS:
+        return ICONS[shape]["width"] * radius / 100
     return 1.2 * radius - 4 if shape == "triangle" else 2 * radius - 7
+
+
+def _draw_icon(
+    sheet: Sheet,
+    shape: str,
+    at: Point,
+    radius: float,
+    *,
+    blank: bool = False,
+    detail: str = "",
+    **style: Any,
+) -> None:
+    """Draw a node's outline and the lines in it. A `blank` icon has no name, and more lines."""
+    sheet.shape(node_path(shape, *at, radius), **style)
+    icon = ICONS.get(shape)
+    lines = f"{icon['detail']} {icon['blank'] if blank else ''}".strip() if icon else ""
+    if lines:
+        look = {"edge": detail or style["edge"], "width": min(1.4, radius / 8)}
+        sheet.shape(icon_path(lines, *at, radius), **look, z=style.get("z", 0) + 0.1)
 
 
 def _closed(points: Sequence[Point]) -> Path:

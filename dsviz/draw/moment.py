@@ -1,36 +1,46 @@
 """Draws one moment of a cluster on a stage: nodes, links, messages under way and faults.
 
-The same signs as the player's: shape = role, ring and badge = state, colour and dash = message
-kind, bricks = network partition, arrow against bars = one-way cut.
+The same signs as the player's: icon = role, ring and badge = state, colour and dash = message
+kind, two tints = network partition, arrow against bars = one-way cut.
 """
 
 from __future__ import annotations
 
 import math
-import re
 from collections.abc import Iterable, Sequence
 
 from dsviz.draw import glyphs
+from dsviz.draw._callouts import draw_callouts
+from dsviz.draw._emphasis import PLAIN, Emphasis
+from dsviz.draw._icon_paths import ICONS
 from dsviz.draw.figure import Sheet
 from dsviz.draw.frames import Frame, LinkView, MessageView, NodeView
 from dsviz.draw.measure import Point, fit, overlap, pill_box, text_width
 from dsviz.draw.stage import Stage
 from dsviz.draw.walls import draw_wall
+from dsviz.old_names import moved_from
+
+__getattr__ = moved_from(__name__)
 
 LABELLED = 16  # more messages under way than this are drawn as dots: labels would hide the picture
 MEANT = 8  # dots that are labelled because they begin or end at this moment; of more, none is
 ASIDE = 5.0  # px that a message keeps right of its link, so that two directions do not meet
 STOPS = {"lost": 0.6, "cut": 0.3}  # how far a message comes that does not arrive
+_DIMMED = 0.4  # how much is left of the colors of what a stop does not point at
 
 
-def draw_moment(stage: Stage, moment: Frame) -> None:
-    """Draw everything a frame holds."""
+def draw_moment(stage: Stage, moment: Frame, emphasis: Emphasis = PLAIN) -> None:
+    """Draw everything a frame holds, and what `emphasis` adds to it."""
     keep_nodes_free(stage)
-    draw_ground(stage, moment)
+    draw_ground(stage, moment, emphasis)
     for node in moment.nodes:
-        draw_node(stage, node)
+        draw_node(stage, node, emphasis)
     draw_link_faults(stage, moment)
-    _draw_messages(stage, [m for m in moment.messages if m.src != m.dst])
+    for src, dst in emphasis.wrong_answers:
+        _draw_wrong_answer(stage, src, dst)
+    draw_callouts(stage, emphasis.callouts)
+    others = [m for m in moment.messages if (m.src, m.dst) not in emphasis.wrong_answers]
+    _draw_messages(stage, [m for m in others if m.src != m.dst], emphasis)
 
 
 def keep_nodes_free(stage: Stage) -> None:
@@ -40,16 +50,16 @@ def keep_nodes_free(stage: Stage) -> None:
         stage.taken.append((x - r, y - r, x + r, y + r))
 
 
-def draw_ground(stage: Stage, moment: Frame) -> None:
+def draw_ground(stage: Stage, moment: Frame, emphasis: Emphasis = PLAIN) -> None:
     """Draw what lies under the nodes: links, walls, and a note on faults of every link."""
     note = note_of(moment)
     if note:
         x, y, size = stage.box[0], stage.box[1] - NOTE / 2, stage.size(10.5)
         text = fit(note, stage.box[2] - x, size, True)
         stage.sheet.text(x, y, text, size=size, bold=True, colour="fault", align="left")
-    _draw_links(stage, moment)
+    _draw_links(stage, moment, emphasis)
     for wall in moment.walls:
-        draw_wall(stage, *wall)
+        draw_wall(stage, *wall, moment.edges)
 
 
 NOTE = 20.0  # px above a stage for faults that hit links of every node
@@ -82,48 +92,53 @@ def _fault_words(link: LinkView) -> str:
 
 STALLED = "disk stall"  # what the fault is called
 _RING = {
-    "normal": ("ink", 2.0, ()),
-    "changed": ("ink", 3.4, ()),
-    "busy": ("ink", 2.0, ()),
+    "normal": ("ink", 1.7, ()),
+    "changed": ("ink", 3.0, ()),
+    "busy": ("ink", 1.7, ()),
     "paused": ("pause", 2.4, (7, 3)),
     "down": ("down", 2.0, (4, 3)),
 }
 CROWN = ((-0.8, 0), (-1, 1), (-0.4, 0.5), (0, 1.1), (0.4, 0.5), (1, 1), (0.8, 0))
-_FILL = {"changed": "fill_changed", "paused": "panel", "down": "panel"}
+_FILL = {"changed": "fill_active", "paused": "panel", "down": "panel"}
 
 
-def draw_node(stage: Stage, node: NodeView) -> None:
+def draw_node(stage: Stage, node: NodeView, emphasis: Emphasis = PLAIN) -> None:
     """Draw a node with its badges and what it shows."""
     sheet, r = stage.sheet, stage.radius
     x, y = stage.places[node.name]
     edge, width, dash = _RING[node.state]
-    fill = _FILL.get(node.state, "fill_node")
-    if node.shape == "square" and node.state in ("normal", "busy"):
-        edge, fill = "selected", "fill_active"
+    fill, ink = _FILL.get(node.state, "fill_node"), "down" if node.state == "down" else "ink"
     standing = "" if node.state == "down" else node.standing
     if standing == "leader":
-        fill = "selected"
+        fill, ink = "selected", "background"
+        edge = "selected" if node.state in ("normal", "busy") else edge
     elif standing == "candidate":
         edge, width = "amber", 4.0
-    outline = glyphs.node_path(node.shape, x, y, r)
-    sheet.shape(outline, fill=fill, edge=edge, width=width, dash=dash, z=2)
-    size = stage.size(14)
-    inside = text_width(node.name, size, True) <= glyphs.room_inside(node.shape, r)
-    name = node.name if inside else brief(node.name)
-    ink = "down" if node.state == "down" else "background" if standing == "leader" else "ink"
+    if emphasis.blames(node.name) and node.state not in ("down", "paused"):
+        edge, width, fill = "violated", 2.4, fill if standing == "leader" else "fill_alarm"
+    dimmed = emphasis.dims(node.name) and node.state != "down"  # a crash is part of every story
+    fill, edge, ink, gold = (_faded(stage, one, dimmed) for one in (fill, edge, ink, "amber"))
+    room, sizes = glyphs.room_inside(node.shape, r), map(stage.size, (14, 12, 10.5, 9))
+    size = next((one for one in sizes if text_width(node.name, one, True) <= room), None)
+    look = {"fill": fill, "edge": edge, "width": width, "dash": dash, "z": 2}
+    detail = ink if standing == "leader" else ""
+    glyphs._draw_icon(sheet, node.shape, (x, y), r, blank=not size, detail=detail, **look)
     if standing == "leader":
         crown = [(x + dx * r * 0.42, y - r * (1.08 + dy * 0.4)) for dx, dy in CROWN]
-        sheet.shape(crown, fill="amber", z=3)
-    sheet.text(x, y, name, size=size, bold=True, colour=ink, z=3)
+        sheet.shape(crown, fill=gold, z=3)
+        stage.taken.append((x - r * 0.42, y - r * 1.5, x + r * 0.42, y - r))
+    if size:
+        below = ICONS[node.shape]["name"] * r / 100 if node.shape in ICONS else 0.0
+        sheet.text(x, y + below, node.name, size=size, bold=True, colour=ink, z=3)
     _draw_badges(stage, node, x, y)
-    _draw_lines(stage, node, x, y, node.called or ("" if inside else node.name))
+    obvious = node.called == node.shape and node.shape in ("client", "server")
+    called = "" if obvious or node.called == node.name else node.called
+    heading = " · ".join(filter(None, ["" if size else node.name, called]))
+    _draw_lines(stage, node, x, y, heading, dimmed)
 
 
-def brief(name: str) -> str:
-    """Return the short form of a long name: ``ce1`` for ``coordinator-eu-1``."""
-    words = re.findall(r"[^\W\d_]+", name) or [name]
-    number = re.search(r"\d+$", name)
-    return "".join(word[0] for word in words[:2]) + (number.group()[-2:] if number else "")
+def _faded(stage: Stage, colour: str, dimmed: bool) -> str:
+    return stage.sheet.mix("background", colour, _DIMMED) if dimmed else colour
 
 
 def _draw_badges(stage: Stage, node: NodeView, x: float, y: float) -> None:
@@ -144,22 +159,22 @@ def _draw_badges(stage: Stage, node: NodeView, x: float, y: float) -> None:
         glyphs.disk_badge(stage.sheet, x - away * 1.15, y + away * 0.62, r * 0.85)
 
 
-def _draw_lines(stage: Stage, node: NodeView, x: float, y: float, name: str) -> None:
+def _draw_lines(stage: Stage, node: NodeView, x: float, y: float, name: str, dimmed: bool) -> None:
     """Write under a node its name, when there is no room inside, and what it shows."""
     size, changed = stage.size(11), node.state == "changed"
-    colour = {"changed": "ink", "paused": "pause"}.get(node.state, "soft")
+    colour = {"changed": "ink", "paused": "pause", "down": "fault"}.get(node.state, "soft")
     lines = [line for line in node.label.split("\n") if line.strip("–")]
     if node.state == "paused":
         lines = [f"paused since {node.since:,g}", *lines]
     room = _room(stage, node.name)
     lines = [part for line in lines for part in _broken(line, room, size, changed)]
     lines = [name, *lines] if name else lines
-    for number, line in enumerate(lines[: 3 if node.called else 2]):
+    for number, line in enumerate(lines[: 3 if name else 2]):
         below = y + stage.radius * (1.12 if node.shape == "diamond" else 1) + 5
         at = below + size * (0.72 + 1.3 * number)
-        bold = changed or line == name
+        bold = changed or line == name or node.state == "down"
         text = fit(line, room, size, bold)
-        ink = "ink" if line == name else colour
+        ink = "edge" if dimmed else "ink" if line == name else colour
         box = stage.sheet.text(x, at, text, size=size, bold=bold, colour=ink, z=3)
         stage.sheet.box(box, radius=4, fill="background", alpha=0.85, z=1.8)
         stage.taken.append(box)
@@ -191,19 +206,20 @@ def _room(stage: Stage, name: str) -> float:
 # Links ----------------------------------------------------------------------------------------
 
 
-def _draw_links(stage: Stage, moment: Frame) -> None:
+def _draw_links(stage: Stage, moment: Frame, emphasis: Emphasis) -> None:
     down = {node.name for node in moment.nodes if node.state == "down"}
-    plain, dotted = [], []
+    plain, faint, dotted = [], [], []
     for pair in moment.edges:
-        line = (stage.places[pair[0]], stage.places[pair[1]])  # the nodes lie on top
+        line = stage._route(*pair)  # the nodes lie on top
         dead = bool(down & set(pair)) or any(_parted(wall, *pair) for wall in moment.walls)
         dead = dead or any(
             _hits(link, *ends) for link in moment.links for ends in (pair, pair[::-1])
         )
-        (dotted if dead else plain).append(line)
+        (dotted if dead else faint if any(map(emphasis.dims, pair)) else plain).append(line)
     share = 0.35 if len(moment.edges) > 40 else 0.6
     colour = stage.sheet.mix("background", "edge", share)
     stage.sheet.segments(plain, colour=colour, width=1.2, z=0)
+    stage.sheet.segments(faint, colour="line", width=1.2, z=0)
     stage.sheet.segments(dotted, colour=colour, width=1.1, dash=(2, 5), z=0)
 
 
@@ -251,30 +267,48 @@ def _draw_cut(stage: Stage, src: str, dst: str) -> None:
 # Messages -------------------------------------------------------------------------------------
 
 
-def _draw_messages(stage: Stage, messages: Sequence[MessageView]) -> None:
+def _draw_messages(stage: Stage, messages: Sequence[MessageView], emphasis: Emphasis) -> None:
     dots = len(messages) > LABELLED
-    now = [message for message in messages if message.position in (0, 1)]
-    labelled = messages if not dots else now if len(now) <= MEANT else []
+    meant = [m for m in messages if not emphasis.dims_message(m.kind, m.src, m.dst)]
+    now = [message for message in meant if message.position in (0, 1)]
+    labelled = meant if not dots else now if len(now) <= MEANT else []
     spots = []
     for message in messages:
         stop = STOPS.get(message.fate, 1.0)
         share, aside = min(message.position, stop), ASIDE * stage.scale
-        here = stage.along(message.src, message.dst, share, aside)
         begin = max(0.0, share - 0.16) if dots else 0.0
-        start = stage.along(message.src, message.dst, begin, aside)
+        path = stage._path(message.src, message.dst, begin, share, aside)
         colour, dash = stage.styles[message.kind]
-        style = {"colour": colour, "width": 1.8, "dash": () if dots else dash}
-        stage.sheet.line([start, here], **style, z=1.5)
-        spots.append((message, here, colour, dash, message.position >= stop and stop < 1))
-    for message, here, colour, dash, failed in spots:
+        colour = _faded(stage, colour, message not in meant)
+        strong = message in meant and emphasis.highlight.get("kinds")
+        style = {"colour": colour, "width": 2.6 if strong else 1.8, "dash": () if dots else dash}
+        stage.sheet.line(path, **style, z=1.5)
         if dots:
-            draw_dot(stage.sheet, message.reply, here, colour)
+            draw_dot(stage.sheet, message.reply, path[-1], colour)
         else:
-            back = stage.along(message.src, message.dst, -0.2, ASIDE * stage.scale)
-            stage.sheet.shape(glyphs.arrow_head(here, back, 8), fill=colour, z=1.6)
+            back = stage.along(message.src, message.dst, share - 0.02, aside)
+            stage.sheet.shape(glyphs.arrow_head(path[-1], back, 10), fill=colour, z=1.9)
+            _keep_free(stage, path[-1])
+        spots.append((message, path[-1], colour, dash, message.position >= stop and stop < 1))
+    for message, here, colour, dash, failed in spots:
         if message in labelled:
             way = None if dots else message  # a dot is not covered by its label
             _place_pill(stage, here, message.label, colour, way=way, dash=dash, failed=failed)
+
+
+def _draw_wrong_answer(stage: Stage, src: str, dst: str) -> None:
+    tip, back = stage.along(src, dst, 1.0), stage.along(src, dst, 0.98)
+    length = math.dist(stage.along(src, dst, 0.0), tip)
+    shaft = stage._path(src, dst, 0.0, max(0.0, 1 - 10 / length), 0.0)
+    stage.sheet.line(shaft, colour="violated", width=3.2, z=1.9)
+    stage.sheet.shape(glyphs.arrow_head(tip, back, 14), fill="violated", z=1.9)
+    for tenth in range(11):
+        _keep_free(stage, stage.along(src, dst, tenth / 10))
+
+
+def _keep_free(stage: Stage, at: Point) -> None:
+    """Let no label cover this point of an arrow."""
+    stage.taken.append((at[0] - 4, at[1] - 4, at[0] + 4, at[1] + 4))
 
 
 def draw_dot(sheet: Sheet, reply: bool, at: Point, colour: str) -> None:

@@ -6,6 +6,7 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from dsviz.draw._routes import PIECES, bend_of, point_on
 from dsviz.draw.figure import Sheet
 from dsviz.draw.measure import Box, Point
 
@@ -35,12 +36,22 @@ class Stage:
 
     def along(self, src: str, dst: str, share: float, aside: float = 0.0) -> Point:
         """The point at `share` of the way between two nodes' borders, `aside` px right of it."""
-        (x0, y0), (x1, y1) = self.places[src], self.places[dst]
-        length = math.hypot(x1 - x0, y1 - y0) or 1.0
-        ux, uy = (x1 - x0) / length, (y1 - y0) / length
-        start = min(self.radius + 4, length * 0.3)
-        way = start + share * max(length - 2 * start, 1.0)
-        return x0 + ux * way - uy * aside, y0 + uy * way + ux * aside
+        ends = self.places[src], self.places[dst]
+        return point_on(*ends, self.radius, self._bend(src, dst), share, aside)
+
+    def _bend(self, src: str, dst: str) -> float:
+        nodes = tuple(self.places.values())
+        return bend_of(self.places[src], self.places[dst], nodes, self.radius, self.box)
+
+    def _path(self, src: str, dst: str, start: float, end: float, aside: float) -> list[Point]:
+        """The points of a link between two shares of it."""
+        pieces = PIECES if self._bend(src, dst) else 1
+        shares = [start + (end - start) * i / pieces for i in range(pieces + 1)]
+        return [self.along(src, dst, share, aside) for share in shares]
+
+    def _route(self, src: str, dst: str) -> list[Point]:
+        """A whole link, from the middle of one node to the middle of the other."""
+        return [self.places[src], *self._path(src, dst, 0.0, 1.0, 0.0), self.places[dst]]
 
 
 def spread(places: Mapping[str, tuple[float, float]], box: Box, scale: float) -> dict[str, Point]:

@@ -24,7 +24,7 @@ from dsviz.web.session import Output, Session
 from dsviz.widgets.adversary import challenges
 from dsviz.widgets.kit.prediction import RUN_TO_ANSWER
 from dsviz.widgets.player import Player
-from dsviz.widgets.stored import film_strip
+from dsviz.widgets.stored import _still
 
 __getattr__ = moved_from(__name__)
 
@@ -190,9 +190,7 @@ class Lesson:
         stills = []
         for output in shown:
             player = output["widget"]
-            if isinstance(player, Player) and (
-                png := film_strip(player.trace, player.verdicts, {})
-            ):
+            if isinstance(player, Player) and (png := _still(player.trace, player.verdicts)):
                 stills.append(self._picture(png, f"{output['name']}.png", escape(repr(player))))
         return stills
 

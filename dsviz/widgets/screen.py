@@ -21,7 +21,7 @@ from dsviz.widgets.guide import Guide
 from dsviz.widgets.links import encoded
 from dsviz.widgets.menus import menus
 from dsviz.widgets.pasting import named, runnable
-from dsviz.widgets.stored import about_strip, film_strip, iframe
+from dsviz.widgets.stored import _still, about_strip, iframe
 from dsviz.widgets.style import style
 from dsviz.widgets.told import NOT_COMPARED, compared, tabs
 
@@ -206,8 +206,8 @@ class Screen(anywidget.AnyWidget):
             return bundle
         data, metadata = bundle
         data["text/plain"] = repr(self)
-        stops = {stop["at"]: stop["text"] for stop in self._stops(self._branches.now.shown)}
-        strip = film_strip(self.trace, self.verdicts, stops)
+        stops = self._stops(self._branches.now.shown)
+        strip = _still(self.trace, self.verdicts, stops, self._settings.get("zoom"))
         if strip:
             data["image/png"] = strip
             metadata = {**metadata, **about_strip(strip)}

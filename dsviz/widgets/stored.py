@@ -7,25 +7,27 @@ from html import escape
 from typing import Any
 
 from dsviz.draw.export import to_html
+from dsviz.old_names import moved_from
 from dsviz.trace import Trace
 
+__getattr__ = moved_from(__name__)
 
-def film_strip(
-    trace: Trace, verdicts: Sequence[Any], stops: Mapping[float, str] | None = None
+# A player with its page's margins takes up to 630 px, or 790 px in a window as narrow as a phone.
+_HEIGHT = "clamp(630px, (700px - 100vw) * 1000, 790px)"
+
+
+def _still(
+    trace: Trace,
+    verdicts: Sequence[Any],
+    stops: Sequence[Mapping[str, Any]] = (),
+    zoom: Sequence[float] | None = None,
 ) -> bytes | None:
-    """Return two frames as a picture, or None where matplotlib is missing (JupyterLite).
-
-    They are the middle and the last of the `stops` of a guided run, each under its sentence,
-    or else key moments.
-    """
+    """Return the decisive moment as a PNG, or None where matplotlib is missing (JupyterLite)."""
     try:
-        from dsviz.draw.cluster import film_strip_png
+        from dsviz.draw._scene import scene
     except ImportError:
         return None
-    times = sorted(stops or ())
-    moments = sorted({times[(len(times) - 1) // 2], times[-1]}) if stops else None
-    # Only two, because a notebook stores one picture for each player.
-    return film_strip_png(trace, verdicts, n=2, moments=moments, captions=stops)
+    return scene(trace, verdicts, stops, zoom).png(1.0)
 
 
 def about_strip(png: bytes) -> dict[str, Any]:
@@ -42,5 +44,5 @@ def iframe(trace: Trace, verdicts: Sequence[Any], title: str) -> str:
     page = escape(to_html(trace, verdicts=verdicts), quote=True)
     return (
         f'<iframe srcdoc="{page}" title="{escape(title, quote=True)}" sandbox="allow-scripts" '
-        'style="width:100%;height:720px;border:0"></iframe>'
+        f'style="width:100%;height:{_HEIGHT};border:0"></iframe>'
     )

@@ -87,11 +87,11 @@ def test_long_names_stand_under_their_node():
     }
     picture = cluster(Scenario("long names", nodes, 100, Network(10.0)).run(0), 14)
     check(picture)
-    assert {"replica-a", "coordinator-eu-1", "ra", "ce1"} <= set(words(picture))
+    assert {*replicas, "coordinator-eu-1", "client-number-1"} <= set(words(picture))
 
 
 class Auditor(Node):
-    """The third role that the theme does not know: its shape is a triangle."""
+    """Its icon is a client's, which is narrow."""
 
     shows = ("high_watermark",)
 
@@ -100,16 +100,16 @@ class Auditor(Node):
 
 
 class Shelf(Node):
-    """The second one."""
+    """A role without an icon of its own."""
 
 
-ROLES = {"n1": Peer(), "s1": Shelf(), "audit": Auditor()}
+ROLES = {"n1": Peer(), "s1": Shelf(), "auditor-1": Auditor()}
 
 
-def test_a_name_that_a_triangle_has_no_room_for_stands_below():
+def test_a_name_that_an_icon_has_no_room_for_stands_below():
     picture = cluster(Scenario("roles", ROLES, 100, Network(10.0)).run(0), 14)
     check(picture)
-    assert {"a", "audit", "high watermark 7"} <= set(words(picture))
+    assert {"auditor-1", "high watermark 7"} <= set(words(picture))
 
 
 def test_many_messages_become_dots_and_the_kinds_are_named_below():

@@ -71,9 +71,21 @@ def test_the_label_of_a_message_covers_no_words_under_a_node():
 def test_walls_and_crowds_are_drawn():
     wall = Partition(("r1", "k1"), ("r2", "r3"), at=50, duration=100)
     cut = Film(quorum_runs.inversion().run(1, faults=(wall,)))
-    assert has(cut.pixels(100.0), TOKENS["light"]["vermilion"])
+    for tint in ("side_one", "side_other"):
+        share = [
+            (cut.pixels(t) == rgb(TOKENS["light"][tint])).all(axis=2).mean() for t in (20, 100)
+        ]
+        assert share[0] < 0.001 < 0.01 < share[1]
     crowd = Film(quorum_runs.staleness("ymmr", N=7, trials=8, pause=0).run(0))
     assert crowd.pixels(3.0).shape == (crowd.size[1], crowd.size[0], 3)
+
+
+def test_a_gif_has_the_colors_that_its_first_frame_lacks(tmp_path):
+    wall = Partition(("r1", "k1"), ("r2", "r3"), at=50, duration=100)
+    film = Film(quorum_runs.inversion().run(1, faults=(wall,)))
+    with Image.open(film.gif(tmp_path / "run.gif", moments=[0, 100])) as image:
+        image.seek(1)
+        assert has(numpy.asarray(image.convert("RGB")), TOKENS["light"]["side_one"])
 
 
 def test_gif_strip_and_other_files(run, film, tmp_path):

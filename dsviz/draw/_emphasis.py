@@ -1,0 +1,172 @@
+"""What a still points at: what has gone wrong by its moment, and what its stop highlights.
+
+`failure.js` and `panel.js` do the same for the player.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Literal, NamedTuple
+
+from dsviz.draw.columns import columns_of, places_of
+from dsviz.draw.data import Section, _bad, sections_at
+from dsviz.draw.flights import tidy
+from dsviz.draw.text import joined
+from dsviz.trace import Trace
+
+Violation = dict[str, Any]
+
+
+class Callout(NamedTuple):
+    """A label that points at a node, or stands in a corner if the node is None."""
+
+    node: str | None
+    text: str
+    tone: Literal["bad", "good", "slow", "fault"]
+
+
+@dataclass(frozen=True)
+class Emphasis:
+    """The labels, the wrong answers as (sender, receiver), and what a stop highlights."""
+
+    callouts: Sequence[Callout] = ()
+    wrong_answers: Sequence[tuple[str, str]] = ()
+    highlight: Mapping[str, Sequence[Any]] = field(default_factory=dict)
+
+    def blames(self, node: str) -> bool:
+        """Return whether a red label points at a node."""
+        return any((one.node, one.tone) == (node, "bad") for one in self.callouts)
+
+    def dims(self, node: str) -> bool:
+        """Return whether the stop is about other nodes. A node that is to blame is never dimmed."""
+        named = self.highlight.get("nodes")
+        return bool(named and node not in named and not self.blames(node))
+
+    def dims_message(self, kind: str, src: str, dst: str) -> bool:
+        """Return whether the stop is about other messages."""
+        if kinds := self.highlight.get("kinds"):
+            return kind not in kinds or (self.dims(src) and self.dims(dst))
+        return self.dims(src) or self.dims(dst)
+
+
+PLAIN = Emphasis()
+
+
+def violations_of(trace: Trace, verdicts: Iterable[Any]) -> list[Violation]:
+    """Return the violated checks as the player gets them, in the order in which they show."""
+    violated = [verdict for verdict in verdicts if verdict.status == "violated"]
+    return sorted(places_of(trace, columns_of(trace), violated), key=since)
+
+
+def since(violation: Violation) -> float:
+    """Return when a violation can first be seen. A write is acknowledged before it is lost."""
+    return float(violation["marks"]["since"])
+
+
+def visible_at(violations: Iterable[Violation], t: float) -> list[Violation]:
+    """Return the violations that can be seen at `t` ms."""
+    return [violation for violation in violations if since(violation) <= tidy(t)]
+
+
+def emphasis_at(
+    trace: Trace,
+    t: float,
+    violations: Iterable[Violation] = (),
+    highlight: Mapping[str, Sequence[Any]] | None = None,
+) -> Emphasis:
+    """Return what the cluster shows of these violations, and of stalls and faults, at `t` ms."""
+    data, names = columns_of(trace), list(trace.nodes)
+    marks = [violation["marks"] for violation in visible_at(violations, t)]
+    callouts = [
+        Callout(label["node"], label["text"], "bad" if label["bad"] else "good")
+        for mark in marks
+        for label in mark["labels"]
+    ]
+    callouts += _errors(data, names, t)
+    blamed = {one.node for one in callouts if one.tone == "bad"}
+    callouts += [one for one in stalls_at(trace, t) if one.node not in blamed]
+    callouts += _partitions(data, names, t)
+    src, dst = data["flights"]["src"], data["flights"]["dst"]
+    answers = [(names[src[row]], names[dst[row]]) for mark in marks for row in mark["flights"]]
+    return Emphasis(list(dict.fromkeys(callouts)), answers, highlight or {})
+
+
+def stalls_at(trace: Trace, t: float) -> list[Callout]:
+    """Return a label for each running client that has been waiting too long."""
+    data, names = columns_of(trace), list(trace.nodes)
+    ops, stall = data["ops"], data["stall"]
+    waiting: dict[int, list[int]] = {}
+    for row, (client, call, end) in enumerate(
+        zip(ops["client"], ops["call"], ops["end"], strict=True)
+    ):
+        end = trace.duration if end is None else end
+        if call + stall <= t <= end and end - call > stall:
+            waiting.setdefault(client, []).append(row)
+    labels = []
+    for client, rows in waiting.items():
+        if _down_since(data, client, t) is None:
+            what = f"{len(rows):,} requests" if rows[1:] else data["texts"][ops["f"][rows[0]]]
+            waited = round(t - ops["call"][rows[0]], 2 if stall < 10 else 0)
+            labels.append(Callout(names[client], f"{what} stalled for {waited:,g} ms", "slow"))
+    return labels
+
+
+def _down_since(data: Mapping[str, Any], node: int, t: float) -> float | None:
+    spans = data["spans"]
+    rows = zip(spans["node"], spans["what"], spans["from"], spans["to"], strict=True)
+    for owner, what, start, end in rows:
+        if (owner, what) == (node, "down") and start <= t and (end is None or t < end):
+            return float(start)
+    return None
+
+
+def _errors(data: Mapping[str, Any], names: list[str], t: float) -> Iterator[Callout]:
+    for error in data["errors"]:
+        if _down_since(data, error["node"], t) == error["t"]:
+            yield Callout(names[error["node"]], f"raised {error['error'].split(':')[0]}", "bad")
+
+
+def _partitions(data: Mapping[str, Any], names: list[str], t: float) -> Iterator[Callout]:
+    for wall in data["walls"]:
+        if wall["from"] <= t and (wall["to"] is None or t < wall["to"]):
+            rest = wall["b"] or [i for i in range(len(names)) if i not in wall["a"]]
+            side = min(wall["a"], rest, key=len)
+            who = f"{len(side)} nodes" if len(side) > 3 else joined(names[i] for i in side)
+            yield Callout(None, f"partition: {who} cut off", "fault")
+
+
+def marked_sections(
+    trace: Trace,
+    t: float,
+    violations: Iterable[Violation] = (),
+    highlight: Mapping[str, Sequence[Any]] | None = None,
+    places: int = 6,
+) -> list[Section]:
+    """Return the data at `t` ms with each section's `lost` records, and each row's emphasis.
+
+    A row lists its `bad` and `pointed` cells, and says whether it is `dimmed` or its node `down`.
+    """
+    violations, highlight = visible_at(violations, t), highlight or {}
+    offending = [
+        entry for one in violations for entry in (*one.get("entries", ()), *one["marks"]["entries"])
+    ]
+    cells, texts = highlight.get("cells", ()), highlight.get("texts", ())
+    wanted = [*offending, *cells, *((one["row"], text) for text in texts for one in trace.views)]
+    sections = sections_at(trace.views, t, places=places, wanted=wanted)
+    rows = [row for section in sections for row in section["rows"]]
+    labels = [*highlight.get("nodes", ()), *highlight.get("rows", ())]
+    data, names = columns_of(trace), list(trace.nodes)
+    down = {name for i, name in enumerate(names) if _down_since(data, i, t) is not None}
+    for row in rows:
+        row["bad"], row["down"] = _bad(row, offending), row["node"] in down
+        row["pointed"] = _bad(row, [*cells, *((row["label"], text) for text in texts)])
+    meant = [bool(row["bad"] or row["pointed"] or row["label"] in labels) for row in rows]
+    for row, is_meant in zip(rows, meant, strict=True):
+        row["dimmed"] = bool(highlight) and any(meant) and not is_meant
+    ghosts = [g for one in violations for g in one["marks"]["lost"] if g["since"] <= tidy(t)]
+    for number, section in enumerate(sections):
+        # A record that no view ever showed is listed under the first one.
+        homes = [(section["kind"], section["title"]), *([] if number else [("", "")])]
+        section["lost"] = [g["text"] for g in ghosts if (g["kind"], g["title"]) in homes]
+    return sections
