@@ -15,6 +15,7 @@ OVERFLOWING = """() => Reveal.getSlides().filter(slide => {
   return [...slide.querySelectorAll("h3, .body, .caption")].some(box =>
     box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1);
 }).map(slide => slide.textContent.slice(0, 80))"""
+INSPECT = "dsviz.player.inspect"
 TIME = "document.querySelector('.ds-player').player.t"
 
 
@@ -33,6 +34,7 @@ def test_a_deck_can_be_presented_offline(page, tmp_path):
     requests, problems = [], []
     page.context.on("request", lambda request: requests.append(request.url))
     page.on("pageerror", lambda error: problems.append(str(error)))
+    page.add_init_script(f"if (window === top) localStorage.setItem('{INSPECT}', 'true')")
     page.goto((tmp_path / "index.html").as_uri())
     page.get_by_role("link", name="CQRS").click()
     page.wait_for_function("window.Reveal?.isReady()")
@@ -50,10 +52,19 @@ def test_a_deck_can_be_presented_offline(page, tmp_path):
     # The arrow keys go through the stops of a player, and K plays it.
     page.evaluate(GO_TO, ".player")
     player = page.frame_locator("iframe")
-    expect(player.locator(".ds-guide")).to_contain_text("1. Command")
+    expect(player.locator(".ds-said")).to_contain_text("Command.")
     page.keyboard.press("ArrowRight")
-    expect(player.locator(".ds-guide")).to_contain_text("2. Lag")
+    expect(player.locator(".ds-said")).to_contain_text("Lag.")
     frame = page.frames[-1]
+
+    # The player is enlarged, and stays calm although this browser remembers Inspect.
+    assert page.locator("iframe").bounding_box()["width"] > 1.6 * frame.evaluate("innerWidth")
+    frame.evaluate("document.querySelector('.ds-player').player.toggleInspect()")
+    expect(player.locator(".ds-inspector")).to_be_hidden()
+    expect(player.get_by_role("button", name="Inspect")).to_be_hidden()
+    expect(player.locator(".ds-data")).to_be_visible()
+    assert frame.evaluate(f"localStorage.getItem('{INSPECT}')") == "true"
+
     start = frame.evaluate(TIME)
     page.keyboard.press("k")
     frame.wait_for_function(f"{TIME} > {start}")
@@ -62,7 +73,7 @@ def test_a_deck_can_be_presented_offline(page, tmp_path):
     # After a click on the player, a clicker still reaches the deck, and leaves the slide.
     player.get_by_role("button", name="pause").click()
     page.keyboard.press("PageDown")
-    expect(player.locator(".ds-guide")).to_contain_text("3. Event applied")
+    expect(player.locator(".ds-said")).to_contain_text("Event applied.")
     page.keyboard.press("PageDown")
     page.keyboard.press("PageDown")
     expect(slide).to_contain_text("When to use it")

@@ -1,6 +1,7 @@
 // Starts reveal.js, fits each slide's content, and connects the player of the current slide.
 
-const PLAYER_ZOOM = 1.3; // the player's text is sized for a desk, so enlarge it where there is room
+// The player's text is sized for a desk, so it is laid out small and enlarged: less so if it is crowded.
+const [PLAYER_ZOOM, LEAST_PLAYER_ZOOM] = [1.6, 1];
 const [SMALLEST, LARGEST] = [0.5, 1.2]; // factors for the size of text
 let player = null; // {box, frame, zoom}
 
@@ -61,8 +62,9 @@ window.addEventListener("message", ({ source, data }) => {
     showStop();
   }
   // The zoom only decreases, so that the picture does not jump back and forth during a run.
-  if (data.height * player.zoom > player.box.clientHeight + 1) {
-    player.zoom = Math.max(SMALLEST, player.zoom - 0.02);
+  // A report about an earlier size of the frame is out of date.
+  if (Math.abs(data.crampedAt - player.frame.clientHeight) <= 1 && player.zoom > LEAST_PLAYER_ZOOM) {
+    player.zoom = Math.max(LEAST_PLAYER_ZOOM, player.zoom - 0.1);
     zoomPlayer();
   }
   if (data.keyCode) {
