@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from dsviz.classroom.feedback import _run
 from dsviz.draw.columns import as_json
-from dsviz.draw.export import payload
 from dsviz.grading.lab import Result
 from dsviz.grading.submission import Submission
 
@@ -23,9 +23,6 @@ def evidence(submission: Submission, result: Result) -> dict[str, Any]:
             continue
         runs[rule] = {"events": events, "report": mark.report.to_dict(), "player": ""}
         if events <= MOST_EVENTS:
-            player = payload(mark.trace, [mark.verdict] if mark.verdict else [])
-            if mark.verdict is not None and mark.verdict.at is not None:
-                player["view"]["at"] = mark.verdict.at
-            runs[rule]["player"] = as_json(player)
+            runs[rule]["player"] = as_json(_run(mark))
     code = [source for cell, source in submission.code().items() if cell != "given"]
     return {"code": code, "runs": runs}

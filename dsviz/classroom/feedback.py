@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from dsviz.draw.columns import as_json
-from dsviz.draw.export import payload, player_script
+from dsviz.draw.export import PLAYER_STYLES, payload, player_script
 from dsviz.draw.theme import TOKENS
 from dsviz.grading.lab import SAME_RUN, Mark, Result, sentences
 from dsviz.grading.report import Report
@@ -132,7 +132,7 @@ def page(result: Result, title: str, student: str, file: str) -> str:
     tokens = {name: "".join(f"--{k}: {v};" for k, v in TOKENS[name].items()) for name in TOKENS}
     return _PAGE.format(
         title=escape(f"{title} · {student}"),
-        css=(WIDGETS / "player.css").read_text(encoding="utf-8"),
+        css="\n".join(sheet.read_text(encoding="utf-8") for sheet in PLAYER_STYLES),
         style=_STYLE.format(**tokens),
         who=escape(f"{student} · {file}"),
         heading=escape(title),
@@ -163,7 +163,7 @@ def _run(mark: Mark) -> dict[str, Any]:
     verdict = mark.verdict
     run = payload(mark.trace, [verdict] if verdict else [])
     if verdict is not None and verdict.at is not None:
-        run["view"]["at"] = verdict.at
+        run["view"]["at"] = run["runs"][0]["verdicts"][0].get("marks", {}).get("since", verdict.at)
     return run
 
 

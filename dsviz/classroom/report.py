@@ -13,11 +13,10 @@ from typing import Any
 import jinja2
 from nbconvert.filters.markdown_mistune import markdown2html_mistune
 
-from dsviz.classroom.feedback import WIDGETS
 from dsviz.classroom.many import Row, evidence_path
 from dsviz.classroom.similarity import Group, similar
 from dsviz.commands.course import notebooks_of
-from dsviz.draw.export import player_script
+from dsviz.draw.export import PLAYER_STYLES, player_script
 from dsviz.draw.theme import TOKENS
 from dsviz.grading.lab import all_labs, passing
 from dsviz.grading.submission import source_of
@@ -37,7 +36,7 @@ def write_report(rows: Sequence[Row], out: Path) -> Path:
     page = template.render(
         labs=[_section(lab, best[lab], out) for lab in sorted(best)],
         tokens={name: "".join(f"--{k}: {v};" for k, v in TOKENS[name].items()) for name in TOKENS},
-        player_css=(WIDGETS / "player.css").read_text("utf-8"),
+        player_css="\n".join(sheet.read_text("utf-8") for sheet in PLAYER_STYLES),
         script=player_script().replace("</script", "<\\/script"),
     )
     path = out / "report.html"

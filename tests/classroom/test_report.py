@@ -9,10 +9,12 @@ from classroom.test_students import put
 from labtools import answers, notebook
 from marked import solution
 
+from dsviz.classroom.feedback import page as feedback_page
 from dsviz.classroom.many import grade_folder, notebooks
 from dsviz.classroom.report import rule_texts, write_report
 from dsviz.classroom.similarity import similar
-from dsviz.grading.lab import all_labs, lab_named
+from dsviz.draw.export import PLAYER_STYLES
+from dsviz.grading.lab import Result, all_labs, lab_named
 
 SLUG = "05-idempotence"
 HOSTILE = "<img src=x onerror=alert(1)>"
@@ -44,6 +46,12 @@ def test_the_scores_are_counted(page):
     assert "0 of 3 passed" in html
     assert 'aria-label="0 points: 2"' in html
     assert f'aria-label="{max(row["points"] for row in rows)} points: 1"' in html
+
+
+def test_the_report_and_the_feedback_have_all_of_the_players_styles(page):
+    result = Result(SLUG, ())
+    for html in (page[1], feedback_page(result, "Lab", "ada", "lab.ipynb")):
+        assert all(sheet.read_text("utf-8") in html for sheet in PLAYER_STYLES)
 
 
 def test_each_broken_rule_has_a_run_to_play(page):
