@@ -11,9 +11,10 @@ import pytest
 from dsviz import Crash
 from dsviz.concepts.consensus.demos import leaders
 from dsviz.content import concepts, terms
+from dsviz.draw.export import PLAYER_STYLES
 from dsviz.errors import DsvizError
 from dsviz.web import front_cluster
-from dsviz.web.app import ROOT
+from dsviz.web.app import ROOT, _files
 from dsviz.web.contents import labs_page
 from dsviz.web.front import SEED
 from dsviz.web.glossary import glossary_page
@@ -158,3 +159,10 @@ def test_the_whole_site_is_built_and_no_link_leads_nowhere(tmp_path):
             assert not anchor or f'id="{anchor}"' in (base / file).read_text(encoding="utf-8")
         for anchor in re.findall(r'href="#([^"]+)"', text):
             assert f'id="{anchor}"' in text, (page, anchor)
+
+
+def test_the_browser_gets_the_bundled_player_and_its_icons_but_not_its_sources():
+    names = {name for name, _ in _files()}
+    assert {"dsviz/draw/node_icons.json", "dsviz/widgets/player.bundle.js"} <= names
+    assert {f"dsviz/widgets/{sheet.name}" for sheet in PLAYER_STYLES} <= names
+    assert not [name for name in names if "player_parts" in name]

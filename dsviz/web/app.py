@@ -35,6 +35,7 @@ LEFT_OUT = (
     "lab",
     "stand_ins",
     "assets",
+    "player_parts",  # the player runs from its bundle
     "__pycache__",
 )
 LIBRARIES = ("traitlets", "tqdm")  # pure Python, and all that a page needs besides

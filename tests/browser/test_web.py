@@ -3,7 +3,6 @@
 import gzip
 import io
 import json
-import re
 import shutil
 import subprocess
 import sys
@@ -136,11 +135,19 @@ def run_instead(page, code):
     return place
 
 
+def inspected(place):
+    """Return the player in a place, with Inspect open."""
+    player = Watched(place)
+    if player.button("Inspect").get_attribute("aria-expanded") != "true":
+        player.button("Inspect").click()
+    return player
+
+
 def copied_address(player):
     player.root.evaluate(
         "() => { navigator.clipboard.writeText = async (t) => { self.copied = t; }; }"
     )
-    player.button("copy link").click()
+    inspected(player.page).button("copy link").click()
     return player.root.evaluate("() => self.copied")
 
 
@@ -158,7 +165,7 @@ def test_a_fault_is_injected_and_a_second_future_opened(read):
     player = Watched(place)
     player.button("play").wait_for()  # without waiting for Python
     place.locator("[data-prepared='yes']").wait_for()  # before a click
-    player.button("+ what if").click()
+    inspected(place).button("+ what if").click()
     player.root.get_by_role("tab", name="what-if 1").wait_for()
     player.node("r1").click()
     player.menu_item("Crash").click()
@@ -246,7 +253,7 @@ def test_an_address_of_a_player_that_was_retired_still_plays(read):
     assert not place.is_visible()
     link = encoded("a shop", 1, (), [(Crash("api1", at=30),)], 1, 0)
     open_as_somebody_else(page, f"{page.url}#cell=worked-run&link={link}")
-    place.get_by_role("tab", name="crash api1").wait_for()
+    inspected(place).root.get_by_role("tab", name="crash api1").wait_for()
 
 
 def keep_answer(page, name):
@@ -319,11 +326,12 @@ def test_a_phase_diagram_opens_the_run_of_a_cell(read):
     place.locator(".ds-player", has_text="R = 1").wait_for()
     place.locator("[aria-label^='R 5, W 1']").click()
     place.locator(".ds-player", has_text="R = 5").wait_for()
-    player = Watched(place)
+    player = inspected(place)
     player.button("+ what if").click()
     player.root.get_by_role("tab", name="what-if 1").wait_for()
     open_as_somebody_else(page, copied_address(player))
-    place.locator(".ds-player", has_text="R = 5").get_by_role("tab", name="what-if 1").wait_for()
+    place.locator(".ds-player", has_text="R = 5").wait_for()
+    inspected(place).root.get_by_role("tab", name="what-if 1").wait_for()
 
 
 def test_a_lesson_leads_to_its_challenge(read):
@@ -458,7 +466,8 @@ def test_the_leader_is_crashed_without_python_which_later_takes_over(read, site)
     player = Watched(page.locator("#cell-cluster"))
     player.button("pause").wait_for()  # it plays by itself
     page.get_by_role("button", name="Crash the leader").click()
-    player.root.get_by_role("tab", name="crash s1").wait_for()
+    player.root.locator(".ds-chip", has_text="crash s1").wait_for()
+    inspected(player.page).root.get_by_role("tab", name="crash s1").wait_for()
     player.button("pause").wait_for()
     assert not [url for url in asked if "worker.js" in url]
     player.node("s2").click()
@@ -467,6 +476,17 @@ def test_the_leader_is_crashed_without_python_which_later_takes_over(read, site)
         player.root.locator(".ds-chip", has_text=f"crash {node}").wait_for()
     page.get_by_role("button", name="Start again").click()
     player.root.locator(".ds-chip").first.wait_for(state="detached")
+
+
+def test_the_front_pages_player_is_sharp_and_fits_a_laptop(read, site):
+    page = read("04-quorum")
+    page.set_viewport_size({"width": 1280, "height": 768})
+    page.goto(site)
+    player = Watched(page.locator("#cell-cluster"))
+    player.button("pause").click()
+    for canvas in player.root.locator(".ds-stage canvas, .ds-axis canvas").all():
+        assert canvas.evaluate("it => it.width === it.clientWidth")
+    assert player.root.evaluate("it => it.getBoundingClientRect().bottom + scrollY") <= 768
 
 
 def test_the_front_page_has_linked_paths_and_its_map_opens_lessons(read, site):
@@ -492,7 +512,7 @@ def test_a_guided_run_plays_while_python_loads_and_the_status_covers_no_text(rea
     place = read("05-idempotence").locator("#cell-idea-watch")
     place.locator(".outputs").scroll_into_view_if_needed()
     place.get_by_role("button", name="next stop").click()
-    place.get_by_text(re.compile(r"^2\. ")).wait_for()
+    place.locator(".ds-kicker", has_text="2 of").wait_for()
     status, bar = (page.locator(one).bounding_box() for one in ("#python", ".bd-header-article"))
     assert page.locator("#python progress").is_visible()
     assert bar["y"] <= status["y"] < status["y"] + status["height"] <= bar["y"] + bar["height"] < 60
