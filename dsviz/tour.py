@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from dsviz.check.verdict import Verdict
+from dsviz.narration import Stop, answered, arrives, fault, holds, in_flight, sent
+from dsviz.sim.faults import Crash
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
+from dsviz.views import Entry, Ownership, View
 
 
 class Leader(Node):
@@ -34,6 +37,9 @@ class Leader(Node):
         self.disk.write("x", value)
         self.disk.sync()
 
+    def data_views(self) -> View:  # what the player draws
+        return _stored_value(self.name, self.x)
+
 
 class Follower(Node):
     """Stores the leader's writes, and answers reads."""
@@ -53,6 +59,13 @@ class Follower(Node):
     def on_read(self, msg: Message) -> None:
         self.reply(msg, "ok", value=self.x)
 
+    def data_views(self) -> View:
+        return _stored_value(self.name, self.x)
+
+
+def _stored_value(server: str, x: int) -> View:
+    return Ownership("The value on each server", {server: [Entry(f"x = {x}", x or None)]})
+
 
 def read_sees_write(trace: Trace) -> Verdict:
     """Check that the client reads the value that it was told had been written."""
@@ -63,7 +76,7 @@ def read_sees_write(trace: Trace) -> Verdict:
     if read.result == write.value:
         return Verdict(name, "ok", f"The client wrote x = {write.value} and read it back.")
     sentence = f"The write of x = {write.value} was confirmed, but the read returned {read.result}."
-    return Verdict(name, "violated", sentence, read.return_ms, operations=(read.id,))
+    return Verdict(name, "violated", sentence, read.return_ms, operations=(write.id, read.id))
 
 
 def cluster(leader: Node | None = None) -> Scenario:
@@ -75,3 +88,64 @@ def cluster(leader: Node | None = None) -> Scenario:
         "follower": Follower(),
     }
     return Scenario("A leader and a follower", nodes, 400, Network(15), checks=(read_sees_write,))
+
+
+_LEADER_CONFIRMS = sent("ok", src="leader")
+_FOLLOWER_HAS_IT = holds("follower", "x = 1")
+_READ_SEES_IT = answered("client", "read", result=1)
+
+#: The narration of the first player.
+STOPS = (
+    Stop(
+        answered("client", "write"),
+        "Confirmed",
+        "The leader has confirmed the write of x = 1, but the follower still has 0.",
+        delay=19,
+        highlight=["client", "leader", "follower", ("leader", "x = 1"), ("follower", "x = 0")],
+        unless=[_FOLLOWER_HAS_IT],
+    ),
+    Stop(
+        in_flight("copy", value=1),
+        "Copy",
+        "The leader now sends the new value to the follower.",
+        highlight=["leader", "follower", "copy"],
+    ),
+    Stop(
+        _READ_SEES_IT,
+        "Read",
+        "The client has read x from the follower, and got the value that it wrote.",
+        delay=5,
+        highlight=["client", "follower", ("follower", "x = 1")],
+    ),
+)
+#: The narration of the second player, whose leader waits for the follower.
+SAFE_STOPS = (
+    Stop(
+        in_flight("copy", value=1),
+        "Copy first",
+        "The leader sends x = 1 to the follower, and has not confirmed the write yet.",
+        highlight=["leader", "follower", "copy"],
+        unless=[_LEADER_CONFIRMS],
+    ),
+    Stop(
+        in_flight("ack", src="follower"),
+        "Acknowledgment",
+        "The follower has stored x = 1, and tells the leader.",
+        highlight=["leader", "follower", "ack", ("follower", "x = 1")],
+    ),
+    Stop(
+        in_flight("ok", src="leader"),
+        "Confirmed",
+        "Both servers have x = 1, and only now does the leader confirm the write.",
+        highlight=["client", "leader", "ok", ("leader", "x = 1"), ("follower", "x = 1")],
+        given=[arrives("ack", dst="leader")],
+    ),
+    Stop(
+        _READ_SEES_IT,
+        "Read",
+        "The leader has crashed, but the client still reads x = 1 from the follower.",
+        delay=5,
+        highlight=["client", "leader", "follower", ("follower", "x = 1")],
+        given=[fault(Crash)],
+    ),
+)

@@ -5,7 +5,8 @@ import re
 import pytest
 from lesson_code_support import cells_of, lesson_code
 
-from dsviz import Crash, Cut, tour
+from dsviz import Crash, Cut, Player, tour
+from dsviz.check.why import why
 from dsviz.content import concepts, terms
 
 
@@ -26,6 +27,48 @@ def test_the_safe_leader_never_confirms_a_write_that_is_lost():
     cluster = tour.cluster(lesson_code("00-start-here", "node-fix").SafeLeader())
     runs = [cluster.run(1, [Crash("leader", at=at)]) for at in range(50, 130, 2)]
     assert {tour.read_sees_write(run).status for run in runs} == {"ok", "undecided"}
+
+
+def test_all_stops_are_shown_and_changed_code_hides_the_untrue_ones():
+    safe = tour.cluster(lesson_code("00-start-here", "node-fix").SafeLeader())
+    crash = [Crash("leader", at=120)]
+    first = Player(tour.cluster(), 1, stops=tour.STOPS)
+    assert first._view["untrue"] == 0
+    assert first._guide.stops[0].at == 100  # where the reader is told to crash the leader
+    assert Player(safe, 1, crash, stops=tour.SAFE_STOPS)._view["untrue"] == 0
+    assert Player(tour.cluster(), 1, crash, stops=tour.SAFE_STOPS)._guide.stops == []
+    assert "Confirmed" not in [stop.name for stop in Player(safe, 1, stops=tour.STOPS)._guide.stops]
+
+
+def test_the_crash_is_labeled_as_a_stale_read():
+    [lamp] = Player(tour.cluster(), 1, [Crash("leader", at=100)])._first.lamps
+    assert lamp["marks"]["labels"][-1] == {
+        "node": "client",
+        "text": "read x → 0: stale",
+        "bad": True,
+    }
+
+
+@pytest.mark.parametrize(
+    ("faults", "reason"),
+    [
+        (
+            [Crash("leader", at=100)],
+            "It missed the write x = 1 because leader crashed at 100 ms, after confirming that "
+            "write but before sending a copy to follower.",
+        ),
+        ([Crash("leader", at=200)], ""),  # the read is correct
+        ([Crash("leader", at=55)], ""),  # the write was never confirmed
+        (
+            [Cut("leader", "follower", at=100), Crash("leader", at=200)],
+            "It missed a write of a different value because the 'copy' message from leader to "
+            "follower was dropped (the link was cut).",
+        ),
+    ],
+)
+def test_why_blames_the_crash_only_if_it_prevented_the_copy(faults, reason):
+    trace = tour.cluster().run(1, faults)
+    assert why(trace, trace.history()[-1]).summary.partition(". ")[2] == reason
 
 
 def test_the_lessons_are_listed_in_their_parts_and_in_numerical_order():

@@ -61,7 +61,10 @@ def why(trace: Trace, operation: int | Operation) -> Why:
         return _unanswered(family, found, began, request)
     steps = (began, *family.chain(answer, began))
     missing = _newer_writes(family, found, request) if found.f in READS else ()
-    return Why(found, _answered_words(found, steps, missing), steps, tuple(missing))
+    summary = _answered_words(found, steps, missing)
+    if not missing:
+        summary += _crash_before_copy(trace, found, request)
+    return Why(found, summary, steps, tuple(missing))
 
 
 class _Family:
@@ -166,6 +169,41 @@ def _newer_writes(family: _Family, read: Operation, request: Event | None) -> li
                 missing.append((-other.invoked, event))
     missing.sort(key=lambda pair: (pair[0], _when(pair[1])))
     return [event for _, event in missing[:_MOST]]
+
+
+def _crash_before_copy(trace: Trace, read: Operation, request: Event | None) -> str:
+    """Return a sentence if a read missed a write whose server crashed without passing it on."""
+    write = _missed_write(trace, read)
+    answer = _answer(trace, write.id) if write else None
+    if write is None or answer is None or request is None or answer.peer == request.node:
+        return ""
+    server, since = answer.peer, write.call_ms or 0.0
+    crashes = trace.select("crash", node=server, since=answer.sent_at, until=request.time)
+    clients = {op.process for op in trace.history()}
+    if not crashes or any(
+        event.peer == server
+        and event.node not in clients
+        and since <= (event.sent_at or 0.0) <= request.time
+        for event in trace.select(("deliver", "drop", "flight"))
+    ):
+        return ""
+    return (
+        f" It missed the {_named(write)} because {server} crashed at {crashes[0].time:,g} ms, "
+        f"after confirming that write but before sending a copy to {request.node}."
+    )
+
+
+def _missed_write(trace: Trace, read: Operation) -> Operation | None:
+    """Return the last write that was confirmed before a read, if the read returned older data."""
+    if read.f not in READS or read.status != "ok":
+        return None
+    writes = [op for op in trace.history() if op.f in WRITES and op.key == read.key]
+    confirmed = [op for op in writes if op.status == "ok" and (op.returned or 0) < read.invoked]
+    if not confirmed:
+        return None
+    last = max(confirmed, key=lambda op: op.invoked)
+    not_older = [op for op in writes if op.status != "ok" or (op.returned or 0) > last.invoked]
+    return None if any(op.value == read.result for op in not_older) else last
 
 
 def _answered_words(op: Operation, steps: tuple[Event, ...], missing: list[Event]) -> str:
