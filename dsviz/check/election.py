@@ -45,7 +45,8 @@ class OneLeader:
                     f"{self.term.capitalize()} {term} has two leaders: {first} since {at:,.0f} ms "
                     f"and {node} since {time:,.0f} ms."
                 )
-                return Verdict(self.name, "violated", sentence, time, (since, seq))
+                tag = f"two leaders in {self.term} {term}"
+                return Verdict(self.name, "violated", sentence, time, (since, seq), tag=tag)
         return Verdict(
             self.name, "ok", f"No {self.term} had more than one leader ({len(led)} had a leader)."
         )

@@ -86,6 +86,7 @@ def log_matching(trace: Trace) -> Verdict:
     That follows when the entry just before has the same term wherever it is known.
     """
     name, seen = "logs match", {}
+    tag = "logs disagree"
     before: dict[tuple[int, int], tuple[int, int, str]] = {}
     for step in steps(trace):
         for entry in step.changed.get("tail", ()):
@@ -97,7 +98,7 @@ def log_matching(trace: Trace) -> Verdict:
                     f"{node} has {_told(other)} but {step.node} has {_told(entry)}. Entries with "
                     "the same index and term must be identical."
                 )
-                return Verdict(name, "violated", sentence, step.time, (seq, step.seq))
+                return Verdict(name, "violated", sentence, step.time, (seq, step.seq), tag=tag)
             previous = step.server.log.get(index - 1)
             if previous is None:
                 continue
@@ -107,7 +108,7 @@ def log_matching(trace: Trace) -> Verdict:
                     f"{node} and {step.node} both have {_told(entry)}, but the entries before it "
                     f"are from different terms ({term} and {_term(previous)})."
                 )
-                return Verdict(name, "violated", sentence, step.time, (seq, step.seq))
+                return Verdict(name, "violated", sentence, step.time, (seq, step.seq), tag=tag)
     return Verdict(name, "ok", "Entries with the same index and term match in every log.")
 
 
@@ -115,6 +116,7 @@ def log_matching(trace: Trace) -> Verdict:
 def state_machine_safety(trace: Trace) -> Verdict:
     """Judge: no two servers ever apply different commands at the same index."""
     name = "all apply the same"
+    tag = "servers applied different entries"
     applied: dict[int, tuple[str, str, int]] = {}
     for step in steps(trace):
         for index in step.committed:
@@ -124,7 +126,7 @@ def state_machine_safety(trace: Trace) -> Verdict:
             other, node, seq = applied.setdefault(index, (entry, step.node, step.seq))
             if other != entry:
                 sentence = f"{node} applied {_told(other)}, but {step.node} applied {_told(entry)}."
-                return Verdict(name, "violated", sentence, step.time, (seq, step.seq))
+                return Verdict(name, "violated", sentence, step.time, (seq, step.seq), tag=tag)
     return Verdict(name, "ok", f"All servers agree on the {len(applied)} applied entries.")
 
 
@@ -162,7 +164,8 @@ def _incomplete(
         f"leader of term {term}, {instead}."
     )
     first, second = sorted((commit, election), key=lambda step: step.seq)
-    return Verdict(name, "violated", sentence, second.time, (first.seq, second.seq))
+    tag = f"leader {election.node} lacks a committed entry"
+    return Verdict(name, "violated", sentence, second.time, (first.seq, second.seq), tag=tag)
 
 
 def commit_never_decreases(trace: Trace) -> Verdict:
@@ -176,7 +179,8 @@ def commit_never_decreases(trace: Trace) -> Verdict:
             commit, before = last.get(node, (0, seq))
             if data["commit"] < commit:
                 sentence = f"{node}'s commit index dropped from {commit} to {data['commit']}."
-                return Verdict(name, "violated", sentence, time, (before, seq))
+                tag = "commit index went back"
+                return Verdict(name, "violated", sentence, time, (before, seq), tag=tag)
             last[node] = (data["commit"], seq)
     return Verdict(name, "ok", "No running server's commit index decreased.")
 

@@ -40,17 +40,23 @@ def committed_entries_survive(trace: Trace) -> Verdict:
     name = "commits are final"
     sent: dict[tuple[int, int], Any] = {}  # by the leader's term and the index
     committed: dict[int, Any] = {}
+    received: set[tuple[str | None, int, int]] = set()  # (server, index, the entry's term)
     for event in trace.select("deliver", kind="append_entries"):
         message = event.data
         for index, entry in enumerate(message.entries, message.prev_log_index + 1):
             sent[message.term, index] = entry
+            received.add((event.node, index, entry.term))
             if committed.get(index, entry) != entry:
                 sentence = (
                     f"{_command(committed[index])} was committed at index {index}, but "
                     f"{message.src} is replacing it with {_command(entry)}."
                 )
-                cells = tuple((node, index) for node in trace.nodes if node in FIVE)
-                return Verdict(name, "violated", sentence, event.time, (event.seq,), entries=cells)
+                holders = [one for one in FIVE if (one, index, committed[index].term) in received]
+                cells = tuple((server, index) for server in holders)
+                tag = f"committed {_command(committed[index])} lost"
+                return Verdict(
+                    name, "violated", sentence, event.time, (event.seq,), entries=cells, tag=tag
+                )
         for (term, index), entry in sent.items():
             if term == message.term and index <= message.leader_commit:
                 committed.setdefault(index, entry)

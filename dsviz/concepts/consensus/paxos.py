@@ -142,7 +142,8 @@ class OneValue:
                 sentence = (
                     f"{first[0]} learned that {first[1]} was chosen, but {node} learned {value}."
                 )
-                return Verdict(self.name, "violated", sentence, time, (first[2], seq))
+                tag = "two values chosen"
+                return Verdict(self.name, "violated", sentence, time, (first[2], seq), tag=tag)
         said = "No value was chosen." if first is None else f"Only {first[1]} was chosen."
         return Verdict(self.name, "ok", said)
 

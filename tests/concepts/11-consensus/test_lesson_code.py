@@ -5,10 +5,10 @@ from dataclasses import replace
 import pytest
 from lesson_code_support import lesson_code, solved
 
-from dsviz import Client, Network, Op, Schedule, hunt
+from dsviz import Client, Network, Op, Player, Schedule, hunt
 from dsviz.check.election import one_leader
 from dsviz.check.linearizability import linearizable
-from dsviz.concepts.consensus import demos, stops
+from dsviz.concepts.consensus import demos, paxos, stops
 from dsviz.draw.data import sections_at
 
 CELLS = ("idea-election", "idea-replication", "e1-code", "e1-fix", "e2-code", "e2-fix", "e3-fix")
@@ -27,12 +27,46 @@ def logs_at(scenario, narration):
             " ".join(cell[0] + "?" * (i >= row["solid"]) for i, cell in enumerate(row["cells"]))
             for row in sections_at(views, at)[0]["rows"]
         ]
-        for at, name, _ in narration
+        for at, name, _ in Player(scenario, 1, stops=narration)._guide.stops
     }
 
 
 def statuses(scenario):
     return [verdict.status for verdict in scenario.judge(scenario.run(1))]
+
+
+def hidden(scenario, narration):
+    """The names of the stops that a player does not show."""
+    player = Player(scenario, 1, stops=narration)
+    names = {stop.name for stop in narration} - {stop.name for stop in player._guide.stops}
+    assert player._view["untrue"] == len(names)
+    return names
+
+
+def test_all_stops_are_shown_and_changed_code_hides_the_untrue_ones(code):
+    for scenario, narration in (
+        (demos.election(code.Elector), stops.ELECTION),
+        (demos.replication(code.Raft), stops.REPLICATION),
+        (demos.deposed_leader(code.LocalReads), stops.DEPOSED),
+        (demos.figure8(code.CountsCopies), stops.FIGURE8),
+        (demos.figure8(code.NoOpRaft), stops.FIGURE8_WITH_NO_OP),
+        (demos.deaf_follower(code.Raft), stops.DEAF),
+        (demos.partial_partition(code.Raft), stops.PARTIAL),
+        (paxos.duel(), stops.PAXOS),
+    ):
+        assert hidden(scenario, narration) == set()
+    assert hidden(demos.deposed_leader(code.LogReads), stops.DEPOSED) == {"Stale read"}
+    assert hidden(demos.figure8(code.Raft), stops.FIGURE8) == {"x on a majority", "x overwritten"}
+    assert len(hidden(demos.figure8(code.NoOpRaft), stops.FIGURE8)) == 3
+    assert len(hidden(demos.deaf_follower(code.PreVoteRaft), stops.DEAF)) == 4
+    assert len(hidden(demos.partial_partition(code.PreVoteRaft), stops.PARTIAL)) == 3
+    assert hidden(paxos.duel("does not adopt"), stops.PAXOS) == {"Same value"}
+
+
+def test_figure_8_strikes_out_the_committed_entry(code):
+    marks = Player(demos.figure8(code.CountsCopies), 1)._first.lamps[1]["marks"]
+    assert [ghost["text"] for ghost in marks["lost"]] == ["x=1"]
+    assert marks["labels"] == [{"node": "s2", "text": "committed x=1 lost", "bad": True}]
 
 
 def test_s1_and_then_s2_are_elected(code):
