@@ -31,7 +31,10 @@ def keys_in_order(trace: Trace) -> Verdict:
             more = f" ({others:,} more out of order)" if others else ""
             text = f"For {key}, record {seq} was processed after record {last}{more}."
             cells = ((str(row.node), earlier), (str(row.node), number))
-            return Verdict(name, "violated", text, row.time, (event, row.seq), entries=cells)
+            tag = f"{key} out of order: #{last} before #{seq}"
+            return Verdict(
+                name, "violated", text, row.time, (event, row.seq), entries=cells, tag=tag
+            )
         newest[key] = (seq, row.seq, number)
     return Verdict(
         name, "ok", "The records of every key were processed in the order they were sent."

@@ -13,13 +13,15 @@ from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-from dsviz.views import Entry, Log, Status, View
+from dsviz.views import Entry, Log, Queue, Status, View
 
 MOST_LAG = 4  # records that may wait in one partition
+_KEYS = ("ada", "bo", "cy", "jo")  # in the order of their colors
+_BACKLOG = 3  # waiting records from which on they get a row of their own
 
 
 def picture(partition: Any) -> list[View]:
-    """Return the views of a partition: its log, with its consumer's offset."""
+    """Return the views of a partition: its log with its consumer's offset, and any backlog."""
     log = Log(
         "Partitions",
         partition.records,
@@ -28,8 +30,12 @@ def picture(partition: Any) -> list[View]:
         markers={"consumer offset": partition.consumer_offset},
         solid=partition.consumer_offset,
         legend="color: key; dashed: not processed yet",
+        groups=_KEYS,
     )
-    return [log, Status("partition")]
+    # A long log leaves entries out, so it cannot show how large a backlog is.
+    waiting = partition.records[partition.consumer_offset :]
+    backlog = Queue("Backlog", waiting, lambda record: Entry(str(record[1]), record[0]))
+    return [log, Status("partition"), *([backlog] if len(waiting) >= _BACKLOG else [])]
 
 
 def peak_lags(trace: Trace) -> dict[str, int]:
@@ -44,7 +50,8 @@ def consumers_keep_up(trace: Trace) -> Verdict:
     for event in trace.select("state"):
         if event.data.get("lag", 0) > MOST_LAG:
             sentence = f"More than {MOST_LAG} records are waiting in partition {event.node}."
-            return Verdict(name, "violated", sentence, event.time, (event.seq,))
+            tag = "consumer fell behind"
+            return Verdict(name, "violated", sentence, event.time, (event.seq,), tag=tag)
     return Verdict(name, "ok", f"No partition had more than {MOST_LAG} records waiting.")
 
 

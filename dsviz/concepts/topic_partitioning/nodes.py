@@ -20,6 +20,7 @@ from dsviz.trace import Message
 from dsviz.views import Entry, Log, Status, View
 
 NOBODY, PRODUCER, CONSUMERS = "nobody waits", "the producer waits", "consumers wait"
+_KEYS = tuple(f"k{number}" for number in range(1, 13))  # the playground's, in the order of colors
 
 
 class Record(NamedTuple):
@@ -87,7 +88,7 @@ class KeyedPartition(TopicPartition):
         legend = "k5 #2: record 2 of key-5; dashed: not processed yet"
         log = Log(
             "Partitions", self.records, lambda stored: as_cell(stored[1]), first=0,
-            solid=self.done, legend=legend,
+            solid=self.done, legend=legend, groups=_KEYS,
         )  # fmt: skip
         return [log]
 

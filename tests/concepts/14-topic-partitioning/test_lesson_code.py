@@ -3,6 +3,7 @@
 import pytest
 from lesson_code_support import lesson_code, solved
 
+from dsviz import Player
 from dsviz.concepts.topic_partitioning import checks, demos, stops
 from dsviz.draw.data import sections_at
 
@@ -29,8 +30,48 @@ def test_salting_removes_the_lag_and_the_order(code):
 def test_the_overtaking_record_and_the_overtaken_one_are_outlined(code):
     scenario = code.topic.growing(code.Producer)
     trace = scenario.run(1, views=True)
-    [row] = sections_at(trace.views, stops.GROWING[-1][0], scenario.judge(trace))[1]["rows"]
+    [row] = sections_at(trace.views, trace.duration, scenario.judge(trace))[1]["rows"]
     assert [row["cells"][place][0] for place in row["bad"]] == ["ada #2", "ada #1"]
+
+
+def guided(code):
+    return [
+        (code.topic.calm(code.Producer), stops.CALM),
+        (code.topic.hot_key(code.Producer), stops.HOT_KEY),
+        (code.topic.hot_key(code.SaltingProducer), stops.SALTED),
+        (code.topic.growing(code.Producer), stops.GROWING),
+        (code.topic.two_clients(code.Producer, code.Crc32Producer), stops.TWO_CLIENTS),
+    ]
+
+
+def test_all_stops_are_shown_and_changed_code_hides_the_untrue_ones(code):
+    def shown(scenario, narration):
+        return [stop.name for stop in Player(scenario, 1, stops=narration)._guide.stops]
+
+    for scenario, narration in guided(code):
+        assert Player(scenario, 1, stops=narration)._view["untrue"] == 0
+    assert shown(code.topic.hot_key(code.SaltingProducer), stops.HOT_KEY) == []
+    assert shown(code.topic.hot_key(code.Producer), stops.SALTED) == []
+    assert shown(code.draining, stops.GROWING) == ["Waiting", "Third partition"]
+    same_hash = code.topic.two_clients(code.Producer, code.Murmur2Producer)
+    assert shown(same_hash, stops.TWO_CLIENTS) == ["Java client"]
+
+
+def test_a_key_has_the_same_color_in_every_player(code):
+    colors = {
+        (text.split()[0], color)
+        for scenario, _ in guided(code)
+        for track in scenario.run(1, views=True).views
+        for history in track.get("cells", ())
+        for _, (text, _, color) in history
+    }
+    assert colors == {("ada", 0), ("bo", 1), ("cy", 2), ("jo", 3)}
+
+
+def test_the_backlog_has_as_many_cells_as_the_narration_says(code):
+    player = Player(code.topic.hot_key(code.Producer), 1, stops=stops.HOT_KEY)
+    backlogs = [sections_at(player.trace.views, at)[-1] for at, _, _ in player._guide.stops[1:]]
+    assert [len(backlog["rows"][0]["cells"]) for backlog in backlogs] == [5, 9]
 
 
 def test_draining_delivers_every_record_in_order(code):
