@@ -17,7 +17,8 @@ def newest_value_counts(trace: Trace) -> Verdict:
     for read, last in wrong_reads(trace.history()):
         ids = tuple(op.id for op in (last, read) if op)
         events = events_of(trace, *ids)
-        return Verdict(name, "violated", in_words(read, last), read.return_ms, events, ids)
+        tag = "a deleted value" if last and last.f == "delete" else ""
+        return Verdict(name, "violated", in_words(read, last), read.return_ms, events, ids, tag=tag)
     return Verdict(name, "ok", "Every read returned the latest value.")
 
 

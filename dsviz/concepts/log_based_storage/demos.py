@@ -6,7 +6,9 @@ from dataclasses import replace
 from typing import Any, ClassVar
 
 from dsviz.check.random_search.chaos import Schedule
+from dsviz.check.verdict import Verdict
 from dsviz.concepts.log_based_storage import runs
+from dsviz.concepts.log_based_storage.checks import newest_value_counts, wrong_reads
 from dsviz.concepts.log_based_storage.nodes import Store
 from dsviz.concepts.log_based_storage.tree import Tree
 from dsviz.sim.faults import Crash, Restart
@@ -76,7 +78,19 @@ def small_benchmark() -> Scenario:
     """Return experiment 3 with a limit of 4 files, and 16 MB in each put."""
     puts = tuple(Op("put", f"k{n}", 16, "s", 1600 * n) for n in range(32))
     writer = with_label("writer", Client(operations=puts, timeout=1e9))
-    return Scenario("A write stall", {"w": writer, "s": Tree(stop=4)}, 58_000, Network(0.0))
+    nodes = {"w": writer, "s": Tree(stop=4)}
+    return Scenario("A write stall", nodes, 58_000, Network(0.0), checks=(_no_stall,))
+
+
+def _no_stall(trace: Trace) -> Verdict:
+    """Check that no put waits for more than a second."""
+    name = "no put waits over a second"
+    for op in trace.history():
+        deadline = (op.call_ms or 0.0) + 1000
+        if (trace.duration if op.return_ms is None else op.return_ms) > deadline:
+            sentence = f"{op.process} waited more than a second for its put of {op.key}."
+            return Verdict(name, "violated", sentence, deadline, tag="writes stalled")
+    return Verdict(name, "ok", "No put waited for more than a second.")
 
 
 def two_flushes(tree: Node) -> Scenario:
@@ -89,7 +103,17 @@ def two_flushes(tree: Node) -> Scenario:
 
 def crash_in_compaction(tree: Node) -> Scenario:
     """Return experiment 4: the process crashes 1 ms into the compaction."""
-    return replace(two_flushes(tree), faults=(Crash("s", at=124), Restart("s", at=160)))
+    faults = (Crash("s", at=124), Restart("s", at=160))
+    return replace(two_flushes(tree), faults=faults, checks=(_with_every_lost_write,))
+
+
+def _with_every_lost_write(trace: Trace) -> Verdict:
+    """Check `newest_value_counts`, and name all the lost writes so that they are struck out."""
+    verdict, wrong = newest_value_counts(trace), list(wrong_reads(trace.history()))
+    lost = tuple(write.id for read, write in wrong if write and read.result is None)
+    if not lost or len(lost) < len(wrong):
+        return verdict
+    return replace(verdict, operations=lost, tag="writes lost")
 
 
 def keys_found(trace: Trace) -> int:

@@ -129,7 +129,9 @@ class BaseTree(Node):
             return {"memtable": pictures.cell(key, self.memtable[key])}
         path = {"memtable": "not there"}
         for label, table in self._tables().items():
-            if not table.may_contain(key):
+            if not table.records:
+                path[label] = "missing"
+            elif not table.may_contain(key):
                 path[label] = "Bloom: no" if table.covers(key) else "range: no"
             elif record := table.search(key):
                 return path | {label: pictures.cell(*record)}
@@ -142,12 +144,8 @@ class BaseTree(Node):
         return {f"L{number} {table.name}": table for number, level in levels for table in level}
 
     def data_views(self) -> list[View]:
-        files = {"WAL": self.disk.read("wal", default=())}
-        files |= {label: table.records for label, table in self._tables().items()}
-        shown = [
-            pictures.records("In memory", {"memtable": sorted(self.memtable.items())}),
-            pictures.records("On disk", files),
-        ]
+        tables = {label: table.records for label, table in self._tables().items()}
+        shown = pictures._tree(self.memtable, self.disk.read("wal", default=()), tables)
         if self.last_read:
             shown.append(pictures.read_path(self.last_read, self.read_path(self.last_read)))
         return shown

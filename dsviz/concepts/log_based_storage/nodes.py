@@ -202,10 +202,13 @@ class Store(Node):
 
     def data_views(self) -> list[views.View]:
         files = {
-            f"#{number}{' active' * (number == self.active)}": [(r.key, r.value) for r in records]
+            f"#{number}{' active' * (number == self.active)}": [
+                pictures._entry(r.key, r.value, hidden=self.index.get(r.key) is not r)
+                for r in records
+            ]
             for number, records in self.files.items()
         }
-        return [pictures.records("Segments, oldest first", files)]
+        return [views.Ownership("Segments, oldest first", files)]
 
 
 def _file(number: int) -> str:

@@ -5,6 +5,7 @@ from itertools import permutations
 import pytest
 from lesson_code_support import lesson_code, solved
 
+from dsviz import Player
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.concepts.log_based_storage import demos, runs, stops
 from dsviz.draw.data import sections_at
@@ -21,7 +22,7 @@ def code():
 def at_stops(scenario, narration):
     """Return the text of each row of the data views, by its label, at each stop."""
     views, found = scenario.run(1, views=True).views, []
-    for at, _, _ in narration:
+    for at, _, _ in Player(scenario, 1, stops=narration)._guide.stops:
         state = {}
         for section in sections_at(views, at):
             rows = [(row, [c[0] for c in row["cells"] if c]) for row in section["rows"]]
@@ -31,6 +32,38 @@ def at_stops(scenario, narration):
                 state |= {row["label"]: " ".join(cells) for row, cells in rows}
         found.append(state)
     return found
+
+
+def test_all_stops_are_shown_and_changed_code_hides_the_untrue_ones(code):
+    def shown(scenario, narration):
+        return [stop.name for stop in Player(scenario, 1, stops=narration)._guide.stops]
+
+    class NeverCompacts(code.LsmTree):
+        def on_timer_compact(self):
+            pass
+
+    for scenario, narration in (
+        (demos.prices(code.LsmTree()), stops.PRICES),
+        (demos.deleted_key(code.HastyStore()), stops.DELETED_KEY),
+        (demos.paused_consumer(code.RetainingStore()), stops.PAUSED_CONSUMER),
+        (demos.small_benchmark(), stops.WRITE_STALL),
+        (demos.crash_in_compaction(code.TidyTree()), stops.CRASH_IN_COMPACTION),
+    ):
+        assert Player(scenario, 1, stops=narration)._view["untrue"] == 0
+    assert shown(demos.prices(NeverCompacts()), stops.PRICES)[-1] == "Two files"
+    assert shown(demos.deleted_key(code.CarefulStore()), stops.DELETED_KEY) == ["Tombstone"]
+    patient = demos.paused_consumer(code.PatientStore())
+    assert shown(patient, stops.PAUSED_CONSUMER) == ["Paused", "Deleted", "Retained"]
+    safe = demos.crash_in_compaction(code.LsmTree())
+    assert shown(safe, stops.CRASH_IN_COMPACTION) == ["Flush", "Before"]
+
+
+def test_tombstones_and_hidden_records_are_marked_and_a_key_keeps_its_color(code):
+    player = Player(demos.prices(code.LsmTree()), 1, stops=stops.PRICES)
+    on_disk = sections_at(player.trace.views, player._guide.stops[3].at)[1]
+    looks = {cell[0]: cell[2:] for row in on_disk["rows"] for cell in row["cells"]}
+    assert (looks["kiwi=5"], looks["kiwi=3"]) == ([0], [0, "shadowed"])
+    assert (looks["fig=DEL"], looks["fig=2"]) == ([1, "tombstone"], [1, "shadowed"])
 
 
 def test_keys_move_through_a_flush_and_a_compaction(code):
@@ -89,6 +122,8 @@ def test_a_full_level_0_stalls_the_writer():
     assert [state["L0"].count("SSTable") for state in states] == [1, 3, 4]
     assert [state["Write path"]["writer"] for state in states] == ["running", "running", "stalled"]
     assert states[2]["Write path"]["memtable"] == "64 MB"
+    [label] = Player(demos.small_benchmark(), 1)._first.lamps[0]["marks"]["labels"]
+    assert (label["node"], label["text"]) == ("w", "writes stalled")
 
 
 def test_backpressure_replaces_the_stall_with_short_delays(code):
@@ -103,7 +138,10 @@ def test_deleting_the_inputs_first_loses_all_but_the_wal(code):
     assert flushed["L0 #1"] == before["L0 #1"] == "fig=2 kiwi=3 pear=4 plum=6"
     assert (before["L0 #2"], before["WAL"]) == ("date=7 fig=DEL kiwi=5 lime=1", "mango=6")
     del restarted["Read path for plum"]
-    assert restarted == {"memtable": "mango=6", "WAL": "mango=6", "L0 #2": "", "L0 #1": ""}
+    missing = dict.fromkeys(("L0 #2", "L0 #1"), "missing")
+    assert restarted == {"memtable": "mango=6", "WAL": "mango=6", **missing}
+    lost = Player(crash, 1)._first.lamps[0]["marks"]["lost"]
+    assert [ghost["text"] for ghost in lost] == ["pear=4", "plum=6", "kiwi=5", "lime=1", "date=7"]
     assert demos.keys_found(demos.crash_in_compaction(code.LsmTree()).run(1)) == 6
 
 
