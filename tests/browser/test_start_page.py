@@ -17,7 +17,8 @@ def test_one_click_breaks_the_first_cluster(open_notebook):
     player.menu_item("Crash").click()
     player.wait_for_run()
     player.scrub(player.duration)
-    assert player.lamp_states() == ["violated"]
+    player.wait_for_text("was confirmed, but the read returned 0")
+    assert player.inspect().lamp_states() == ["violated"]
     assert not player.page.errors
 
 
