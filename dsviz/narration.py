@@ -52,6 +52,16 @@ class Stop:
         for field in ("highlight", "given", "unless"):
             if not isinstance(getattr(self, field), list | tuple):
                 raise DsvizError(f"In the stop {self.name!r}, write {field}=[…] with brackets.")
+            if field != "highlight" and not all(map(callable, getattr(self, field))):
+                raise DsvizError(
+                    f"In the stop {self.name!r}, {field}= must list events, such as arrives('ok')."
+                )
+        for item in self.highlight:
+            if not isinstance(item, str | tuple):
+                raise DsvizError(
+                    f"In the stop {self.name!r}, highlight a name or a pair in parentheses, "
+                    f"such as ('s1', 2), not {item!r}."
+                )
 
 
 def _locate(stops: Iterable[Stop], trace: Trace) -> Iterator[tuple[float, Stop]]:

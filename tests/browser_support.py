@@ -60,6 +60,14 @@ class Watched:
     def button(self, name: str) -> Any:
         return self.root.get_by_role("button", name=name, exact=True)
 
+    def inspect(self, wanted: bool = True) -> Watched:
+        """Open or close Inspect, whatever the browser remembers of an earlier test."""
+        button = self.button("Inspect")
+        if button.get_attribute("aria-expanded") != str(wanted).lower():
+            button.click()
+            self.page.wait_for_timeout(100)
+        return self
+
     def node(self, name: str) -> Any:
         return self.root.locator(f".ds-node[data-node='{name}']")
 
@@ -76,7 +84,8 @@ class Watched:
 
     @property
     def caption(self) -> str:
-        return self.root.locator(".ds-caption").inner_text()
+        parts = (self.root.locator(part).text_content() for part in (".ds-now", ".ds-caption"))
+        return " ".join(parts)
 
     def scrub(self, t: float) -> None:
         self.root.locator(".ds-scrub").evaluate(

@@ -40,7 +40,7 @@ def marks_of(trace: Trace, columns: Mapping[str, Any], verdict: Any, at: float) 
     if about_loss and named and all(map(_is_acknowledged_write, named)):
         marks |= _lost_writes(trace, columns, named, at)
     elif named:
-        marks |= _wrong_operation(trace, columns, named, tag, verdict.label or verdict.check)
+        marks |= _wrong_operation(trace, columns, named, at, tag, verdict.label or verdict.check)
     else:
         text = tag or f"violates “{verdict.label or verdict.check}”"
         marks["labels"] = [_label(_culprit(trace, verdict), text)]
@@ -75,7 +75,7 @@ def _mentions(text: str, word: Any) -> bool:
 
 
 def _stores(record: Record, key: Any, value: Any) -> bool:
-    """Return whether a record shows a value. A bare number could be anything, so it needs its key."""
+    """Return whether a record shows a value. A bare number counts only with its key."""
     if str(value) not in record.text or not _mentions(record.text, value):
         return False
     return isinstance(value, str) or record.text == str(value) or _mentions(record.text, key)
@@ -96,7 +96,12 @@ def _culprit(trace: Trace, verdict: Any) -> str | None:
 
 
 def _wrong_operation(
-    trace: Trace, columns: Mapping[str, Any], named: Sequence[Operation], tag: str, check: str
+    trace: Trace,
+    columns: Mapping[str, Any],
+    named: Sequence[Operation],
+    at: float,
+    tag: str,
+    check: str,
 ) -> Marks:
     """Blame the operation that ended last. The others are the evidence against it."""
     *evidence, op = sorted(named, key=lambda one: one.return_ms or math.inf)
@@ -104,6 +109,9 @@ def _wrong_operation(
         outcome = tag or ("failed" if op.status == "fail" else "no answer")
         return {"labels": [_label(op.process, f"{_request(op)}: {outcome}")], "ops": [op.id]}
     is_read = op.f in _READS
+    if not is_read and at < tidy(op.return_ms or 0.0):  # the check does not wait for the answer
+        text = f"{_request(op)}: {tag or f'violates “{check}”'}"
+        return {"labels": [_label(op.process, text)], "ops": [op.id]}
     flaw = tag or (_flaw_of_read(trace, op, evidence) if is_read else f"violates “{check}”")
     labels = [_label(one.process, _outcome(one), bad=False) for one in evidence[-1:]]
     labels.append(_label(op.process, f"{_outcome(op)}: {flaw}"))
@@ -122,7 +130,7 @@ def _wrong_operation(
     writes = [one for one in evidence if _is_acknowledged_write(one) and op.result is None]
     lost = [_last_copy(trace, columns, write) for write in writes]
     ghosts = [_ghost(*found) for found in lost if found and found[1] <= arrival[1]]
-    found = {"labels": labels, "ops": [op.id], "flights": answers}
+    found = {"since": max(at, arrival[1]), "labels": labels, "ops": [op.id], "flights": answers}
     return found | {"entries": sources, "lost": ghosts}
 
 
@@ -162,9 +170,14 @@ def _lost_writes(
         record, gone = _last_copy(trace, columns, write) or (None, revealed)
         when = max(gone, tidy(write.return_ms or 0.0))
         ghosts.append(_ghost(record, when) | ({} if record else {"text": short(write.value)}))
+    first, last = (pick(ghost["since"] for ghost in ghosts) for pick in (min, max))
+    if len(writes) > _MOST_GHOSTS:
+        ghosts.append(ghosts[-1] | {"text": f"{len(writes) - _MOST_GHOSTS:,} more", "since": last})
+    # Where they go one after another, no single count is true all the time.
+    count = f"{len(writes):,} " if first == last else ""
     one = f"{short(writes[0].value)} acknowledged, then lost"
-    text = one if len(writes) == 1 else f"{len(writes):,} acknowledged writes lost"
-    since = max(at, min(ghost["since"] for ghost in ghosts))
+    text = one if len(writes) == 1 else f"{count}acknowledged writes lost"
+    since = max(at, first)
     labels = [_label(named[0].process, text)]
     return {"since": since, "lost": ghosts, "labels": labels, "ops": [op.id for op in writes]}
 

@@ -11,10 +11,10 @@ import re
 
 _WORDS = {
     "client": "client application users buyers customer cardholder auditor reader writer producer "
-    "proposer payer source report",
+    "proposer payer report",
     "database": "database store storage replica site table tree view model readmodel sink primary "
     "standby versionedstore overwritingstore account card range leaseholder fallback",
-    "queue": "queue broker partition topic log input output",
+    "queue": "queue broker partition topic log input output source",
     "router": "coordinator router balancer loadbalancer proxy haproxy gateway relay",
     "monitor": "monitor controller lock",
     "worker": "worker consumer member processor subscriber operator counter job task projection "

@@ -207,7 +207,10 @@ class Disk:
         if power:
             lost += len(self._doomed)
             for change in happened if torn else ():
-                _apply_torn(self._durable, change, torn)
+                # A fault comes before a sync that ends at the same time, and so before the writes
+                # that were waiting for that sync.
+                if change[1] < now:
+                    _apply_torn(self._durable, change, torn)
             self._changes, self._doomed = [], []
         else:
             self._changes = happened

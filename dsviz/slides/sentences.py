@@ -19,7 +19,7 @@ REFERS_BACK = re.compile(
     r"|The (other|second|same|rest|result|price|cost|fix|difference))\b"
 )
 #: The names of the player's buttons are bold too, but they are not terms.
-BOLD = re.compile(r"<strong>(?!(next stop|play)<)")
+BOLD = re.compile(r"<strong>(?!(Next|next stop|play)<)")
 
 
 def plain(html: str) -> str:

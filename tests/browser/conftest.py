@@ -309,10 +309,13 @@ def set_theme(page: Any, name: str) -> None:
 
 @pytest.fixture
 def watch(open_notebook: Callable) -> Callable:
-    """Return a function that opens a notebook with a player and waits until it stands."""
+    """Return a function that opens a notebook with a player and waits until it stands.
+
+    Inspect is open, unless `inspect` is false.
+    """
     from browser_support import CELL, Watched  # only tests need it, and have it on their path
 
-    def open_player(cell: str = CELL, **options: Any) -> Watched:
-        return Watched(open_notebook([cell], **options))
+    def open_player(cell: str = CELL, inspect: bool = True, **options: Any) -> Watched:
+        return Watched(open_notebook([cell], **options)).inspect(inspect)
 
     return open_player

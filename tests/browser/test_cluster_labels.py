@@ -57,7 +57,10 @@ def test_the_values_of_a_long_pipeline_are_whole_on_a_phone(opened):
 
 
 def test_the_name_of_a_check_is_whole_on_a_phone(opened):
-    name = opened(pipeline()).locator(".ds-lamp > span")
+    page = opened(pipeline())
+    assert CHECK in page.locator(".ds-result").inner_text()
+    page.get_by_role("button", name="Inspect").click()
+    name = page.locator(".ds-lamp > span")
     assert name.inner_text() == CHECK
     assert name.evaluate("it => it.scrollWidth <= it.clientWidth")
     assert name.evaluate("it => it.scrollHeight <= it.parentNode.clientHeight")

@@ -49,7 +49,7 @@ def cells_of(page: Any) -> int:
 def test_crashing_a_replica_by_a_click_changes_the_verdict(lesson: Any) -> None:
     player = lesson("idea-code", "e2-watch")
     player.scrub(player.duration)
-    assert player.lamp_states() == ["violated", "ok"]
+    assert player.inspect().lamp_states() == ["violated", "ok"]
     player.scrub(180)
     player.node("r1").click()
     player.menu_item("Crash").click()
@@ -62,7 +62,7 @@ def test_crashing_a_replica_by_a_click_changes_the_verdict(lesson: Any) -> None:
 
 def test_the_lamp_leads_to_the_moment_of_violation(lesson: Any) -> None:
     player = lesson("idea-code", "e2-watch")
-    player.root.locator(".ds-lamp").first.click()
+    player.inspect().root.locator(".ds-lamp").first.click()
     player.page.wait_for_timeout(200)
     assert player.time == pytest.approx(340, abs=1)
 
@@ -80,7 +80,7 @@ def test_the_playground_follows_its_controls_and_a_mission_ticks_itself_off(less
     page.locator(".dk-missions li[data-done='true']").first.wait_for(timeout=15_000)
     assert page.get_by_text("1 of 5 done").is_visible()
     page.locator(".dk-live").first.filter(has_text="Mission 2 done").wait_for(state="attached")
-    assert "✓ Task 2 done." in player.root.get_by_role("group", name="Tasks").inner_text()
+    assert "✓ Done: " in player.root.get_by_role("group", name="Tasks").inner_text()
 
 
 def test_settings_are_typed_and_what_cannot_be_is_explained(lesson: Any) -> None:

@@ -335,7 +335,7 @@ def test_a_copied_link_opens_the_same_moment_elsewhere(
     context.set_offline(True)
     page = context.new_page()
     page.goto(f"file://{page_file}#{link}")
-    saved = Watched(page)
+    saved = Watched(page).inspect()
     assert saved.time == 62
     assert saved.chips() == ["crash r1"]
     assert saved.root.get_by_role("tab").count() == 2

@@ -66,9 +66,9 @@ def test_labels_of_messages_can_be_read_from_the_first_moment_to_the_last(
             await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
             const { messages } = player.stage;
             if (messages.crowd) continue; // dots have no labels
-            const labels = messages.rows.map((row) => ({ ...messages.message(row).place, half: { x: messages.ways.width(row) / 2, y: 10 } }));
+            const labels = [...messages.labels.values()];
             labels.forEach((label, i) => {
-              const others = [...player.stage.takenByNodes(), ...labels.slice(i + 1)];
+              const others = [...player.stage.taken, ...labels.slice(i + 1)];
               covered.push(others.filter((other) => meet(label, other)).length);
             });
           }
@@ -77,7 +77,7 @@ def test_labels_of_messages_can_be_read_from_the_first_moment_to_the_last(
     )
     both = 2 if nodes < 25 else 0  # at 15 ms what arrives and what answers it, or dots
     assert len(found) == (3 + both) * calls
-    assert sum(found) <= (0 if nodes < 25 else 3)
+    assert sum(found) == 0
 
 
 CROWD = """
@@ -152,7 +152,7 @@ def test_among_dots_a_step_labels_the_message_it_is_about(watch: Any) -> None:
     labels = """async ({ player }, step) => {
       const { messages } = player.stage;
       const drawn = [];
-      messages.drawPill = (message) => drawn.push([message.label, player.run.names[message.dst]]);
+      messages.drawPill = ({ message: m }) => drawn.push([m.label, player.run.names[m.dst]]);
       if (step) player.stepTo(1);
       else player.goTo(player.run.duration / 3);
       await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
@@ -230,31 +230,39 @@ def test_only_messages_are_drawn_while_nothing_else_changes(watch: Any) -> None:
     assert painted["nodes"] == painted["links"] == 0
 
 
-def test_a_wall_crosses_nothing_that_is_written(watch: Any) -> None:
+def test_each_node_of_a_partition_stands_on_the_tint_of_its_side(watch: Any) -> None:
     setup = FAN.format(nodes=6, calls=5).replace("Player(Scenario", "player = Player(Scenario")
     inject = "from dsviz.sim.faults import Partition\nplayer.inject(Partition(('n1', 'n3'), at=6))"
     player = watch(f"{setup}\n{inject}\nplayer")
     player.scrub(8)
-    crossed = player.root.evaluate(
-        """({ player: { stage } }) => {
-          const { ctx } = stage.surface;
-          const [wall] = stage.links.outlines.values();
-          ctx.save();
-          ctx.setTransform(1, 0, 0, 1, 0, 0);
-          ctx.lineWidth = 8;
-          const found = stage.takenByNodes().filter(({ x, y, half }) => {
-            for (let i = -1; i <= 1; i += 0.1) {
-              for (let j = -1; j <= 1; j += 0.2) {
-                if (ctx.isPointInStroke(wall, x + i * (half.x - 2), y + j * (half.y - 2))) return true;
-              }
-            }
-            return false;
+    tints = player.root.evaluate(
+        """({ player: { stage, colours } }) => stage.spots.map(({ x, y }) => {
+          const ratio = window.devicePixelRatio;
+          const around = [0, 1, 2, 3, 4].map((turn) => {
+            const [px, py] = [x + stage.radius * Math.cos(turn), y + stage.radius * Math.sin(turn)];
+            const pixel = [...stage.links.layer.ctx.getImageData(ratio * px, ratio * py, 1, 1).data];
+            return "#" + pixel.slice(0, 3).map((part) => part.toString(16).padStart(2, "0")).join("");
           });
-          ctx.restore();
-          return [stage.takenByNodes().length, found.length];
-        }"""  # noqa: E501
+          return ["side_one", "side_other"].filter((side) => around.includes(colours[side])).join();
+        })"""  # noqa: E501
     )
-    assert crossed == [12, 0]
+    assert [i for i, tint in enumerate(tints) if tint == "side_one"] == [1, 3]
+    assert tints.count("side_other") == 4
+
+
+def test_a_message_stays_on_its_link_wherever_its_label_goes(watch: Any) -> None:
+    player = watch(FAN.format(nodes=7, calls=6))
+    player.scrub(7)
+    distances = player.root.evaluate(
+        """({ player: { stage } }) => stage.messages.rows.map((row) => {
+          const { src, dst, place: { x, y } } = stage.messages.message(row);
+          const [a, b] = [stage.spots[src], stage.spots[dst]];
+          const cross = (b.x - a.x) * (y - a.y) - (b.y - a.y) * (x - a.x);
+          return Math.abs(cross) / Math.hypot(b.x - a.x, b.y - a.y);
+        })"""
+    )
+    assert len(distances) == 6
+    assert max(distances) < 4
 
 
 def test_a_player_that_went_and_came_back_at_once_goes_on(watch: Any) -> None:
@@ -281,7 +289,7 @@ def test_what_comes_within_a_frame_is_drawn_once(watch: Any) -> None:
           player.update({ runs, view: { ...view, pending: true, title: "first" } });
           player.update({ runs, view: { ...view, pending: false, title: "second" } });
           await new Promise((done) => requestAnimationFrame(done));
-          return [count, player.head.title.textContent, player.root.dataset.pending];
+          return [count, player.story.title.textContent, player.root.dataset.pending];
         }"""
     )
     assert drawn == [1, "second", "false"]
@@ -348,48 +356,40 @@ def test_steps_that_say_the_same_are_one_sentence(watch: Any) -> None:
     ]
 
 
-def test_the_buttons_stand_in_one_row_beside_an_open_file_browser(watch: Any) -> None:
-    player = watch()
-    for width, rows in ((1280, 1), (1100, 2)):
+def test_the_controls_stand_in_one_row_beside_an_open_file_browser(watch: Any) -> None:
+    player = watch(inspect=False)
+    for width in (1280, 1100):
         player.page.set_viewport_size({"width": width, "height": 900})
         player.page.wait_for_timeout(300)
-        tops = player.root.locator(".ds-controls .ds-btn:visible").evaluate_all(
-            "all => all.map((button) => Math.round(button.getBoundingClientRect().top))"
-        )
-        assert len(set(tops)) == rows
+        assert player.root.locator(".ds-bar").bounding_box()["height"] < 70
 
 
 @pytest.mark.parametrize(
-    ("name", "lines"),
-    [("", ["applied 41", "refused 0"]), ("auditor", ["auditor", "applied 41 · "])],
+    ("heading", "lines"),
+    [("", ["applied 41", "refused 0"]), ("auditor", ["auditor", "applied 41"])],
 )
-def test_a_wide_label_takes_two_lines_only_where_both_can_be_shown(
-    watch: Any, name: str, lines: list[str]
+def test_a_label_leaves_out_whole_attributes_where_it_has_no_room(
+    watch: Any, heading: str, lines: list[str]
 ) -> None:
-    player = watch()
-    written = player.root.evaluate(
-        """({ player: { stage } }, name) => {
+    written = watch().root.evaluate(
+        """({ player: { stage } }, heading) => {
           const written = [];
           stage.nodes.write = (words) => written.push(words);
-          stage.room[0] = { width: 80, lines: 2 };
-          stage.nodes.drawLabel(0, { lines: ["applied 41 · refused 0"] }, null, name);
+          Object.assign(stage.labelBoxes[0], { width: 80, lines: 2 });
+          stage.nodes.drawLabel(0, { lines: ["applied 41 · refused 0"] }, heading, false);
           delete stage.nodes.write;
           return written;
         }""",
-        name,
+        heading,
     )
-    assert len(written) == len(lines)
-    assert all(words.startswith(line) for words, line in zip(written, lines, strict=True))
+    assert written == lines
 
 
-@pytest.mark.parametrize(("shape", "inside"), [("octagon", True), ("triangle", False)])
-def test_a_name_stands_in_its_node_only_where_the_shape_has_room(
-    watch: Any, shape: str, inside: bool
-) -> None:
-    player = watch()
-    fitted = player.root.evaluate(
-        """({ player: { stage } }, shape) =>
-             stage.nodes.drawName({ name: "audit", shape }, 50, 50, 24, "black")""",
-        shape,
+def test_a_name_stands_in_its_icon_only_where_there_is_room(watch: Any) -> None:
+    inside = watch().root.evaluate(
+        """({ player: { stage } }) => {
+          stage.fitNames(["audit", "the auditor"].map((name) => ({ name, shape: "server" })));
+          return stage.nameInside;
+        }"""
     )
-    assert fitted is inside
+    assert inside == [True, False]

@@ -39,7 +39,7 @@ def test_a_link_copied_from_either_tab_opens_that_one(
     player.run(f"player.to_html({str(saved)!r})")
     page = chromium.new_page()
     page.goto(f"file://{saved}#{link}")
-    for opened in (other, Watched(page)):
+    for opened in (other, Watched(page).inspect()):
         assert opened.time == 62
         assert opened.chips() == []
         assert opened.root.locator("[role=tab][aria-selected=true]").inner_text() == "original"
@@ -108,7 +108,8 @@ def phone(chromium: Any, tmp_path: Any) -> Any:
 
 @pytest.mark.parametrize("part", [".ds-stage", ".ds-time"])
 def test_a_finger_scrolls_a_saved_page_and_changes_nothing(phone: Any, part: str) -> None:
-    player = Watched(phone)
+    player = Watched(phone).inspect()
+    phone.locator(part).evaluate("it => it.scrollIntoView({block: 'end'})")
     box = phone.locator(part).bounding_box()
     x, y = box["x"] + box["width"] / 2, box["y"] + box["height"] * 0.8
     finger = phone.context.new_cdp_session(phone)

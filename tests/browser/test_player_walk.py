@@ -67,7 +67,8 @@ class Walker:
             self.change_the_seed: 1, self.go_somewhere: 2,
         }  # fmt: skip
         clicks = {
-            ".ds-off": 2, "[role=tab]": 4, ".ds-plus": 1, ".ds-futures .ds-iconic": 4,
+            ".ds-off": 2, "[role=tab]": 4, ".ds-plus": 1,
+            ":is(.ds-futures, .ds-actions) .ds-iconic": 4,
             ".ds-lamp": 1, ".ds-legend button:visible": 1,
             ".ds-controls .ds-btn:not(.ds-menus *)": 2,
         }  # fmt: skip

@@ -53,7 +53,7 @@ def test_the_diagram_is_one_click_away(saved):
     player = saved()
     data, diagram = player.root.locator(".ds-data"), player.root.locator(".ds-time")
     assert (data.is_visible(), diagram.is_visible()) == (True, False)
-    player.button("messages").click()
+    player.inspect()
     assert (data.is_visible(), diagram.is_visible()) == (False, True)
     player.button("data").click()
     assert data.get_by_text("<b>x</b>").is_visible()
@@ -61,9 +61,9 @@ def test_the_diagram_is_one_click_away(saved):
 
 def test_stops_are_stepped_through_by_button_and_key(saved):
     player = saved()
-    guide = player.root.get_by_role("group", name="Guided run")
+    guide = player.root.locator(".ds-story")
     assert player.time == 25
-    player.button("next stop ›").click()
+    player.button("Next stop").click()
     guide.get_by_text("Entry 7 <i>is</i> wrong.").wait_for()
     assert player.time == 155
     player.page.keyboard.press("p")
@@ -113,11 +113,11 @@ def test_heartbeats_and_the_legend_are_hidden_until_they_are_asked_for(watch):
 
 
 def test_the_result_of_a_click_is_in_view_without_scrolling(watch):
-    player = watch(f"{RAFT}Player(runs.calm(), 1, at=450)")
+    player = watch(f"{RAFT}Player(runs.calm(), 1, at=450)", inspect=False)
     player.page.set_viewport_size({"width": 1400, "height": 900})
     player.node("s3").click()
     player.menu_item("Crash").click()
     player.wait_for_run()
-    result = player.root.locator(".ds-result[data-text^='Result: every check passes.']")
+    result = player.root.locator(".ds-result", has_text="Every check passes.")
     box = result.bounding_box()
     assert 0 < box["y"] < box["y"] + box["height"] <= 900

@@ -232,6 +232,21 @@ def test_a_torn_power_loss_leaves_some_sectors():
     assert trace.select("undone")[0].data == 1
 
 
+def test_a_write_that_waits_for_a_sync_does_not_survive_a_power_loss_as_the_sync_ends():
+    class Writer(Node):
+        def on_start(self):
+            self.log(sorted(name for name in "abcdefgh" if self.disk.read(name)))
+            if self.now == 0:
+                self.disk.write("root", 1)
+                self.disk.sync()
+                for name in "abcdefgh":
+                    self.disk.write(name, 1)
+
+    told, trace = journal(PowerLoss("a", at=2, torn=True), Restart("a", at=60), node=Writer())
+    assert not trace.select("synced")
+    assert told == ["[]", "[]"]
+
+
 def test_slow_stretches_service_and_disk():
     _, trace = journal(Slow("a", 10, at=0))
     assert trace.select("synced")[0].time == pytest.approx(10 + 0.9 + 20)

@@ -51,7 +51,8 @@ def one_leader_acks(trace: Trace) -> Verdict:
         if leader != src:
             text = f"{src} acknowledged a write from {client} at {sent:,.0f} ms"
             text += f", although {leader} had been the leader since {since:,.0f} ms."
-            return Verdict(name, "violated", text, time, (seq,), tag="old leader still acks")
+            tag = "acked writes after it was replaced"
+            return Verdict(name, "violated", text, time, (seq,), tag=tag)
     return Verdict(name, "ok", "No old leader acknowledged a write after a failover.")
 
 

@@ -116,7 +116,8 @@ export class Axis {
     this.ctx = this.surface.begin(this.width, this.height, this.c.background);
     if (this.compact) {
       this.drawTrack();
-      this.drawStems();
+      if (this.chips.crowded) this.drawFaultTicks();
+      else this.drawStems();
       return;
     }
     this.drawSpans();
@@ -148,12 +149,24 @@ export class Axis {
     for (const verdict of this.shownViolations()) drawBadge(ctx, "cross", this.x(sinceOf(verdict)), line + 1, c.vermilion, c.background, 7);
   }
 
+  drawFaultTicks() {
+    const { ctx, c } = this;
+    const chips = [...this.chips.box.children];
+    ctx.fillStyle = c.vermilion;
+    for (const chip of chips) ctx.fillRect(this.x(Number(chip.dataset.at)) - 1, this.line - 16, 2, 16);
+    ctx.font = `400 12px ${FONT}`;
+    ctx.fillStyle = c.soft;
+    ctx.textAlign = "left";
+    ctx.fillText(`${chips.length} faults. Inspect lists them.`, this.gutter, 14);
+  }
+
   /** The moment is an element of its own: while playing, only it moves, and at times the rest. */
   show(t) {
     moveTo(this.moment, "X", this.x(t));
     if (this.player.hurried) return;
     this.range.value = t;
     this.tell(t);
+    for (const chip of this.chips.box.children) chip.classList.toggle("ds-future", Number(chip.dataset.at) > t);
     if (!this.compact) this.lamps.update(t);
   }
 

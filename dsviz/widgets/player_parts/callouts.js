@@ -20,6 +20,7 @@ export function placeCallouts(stage, callouts) {
   const texts = stage.labelBoxes.filter(Boolean);
   const arrows = stage.wrongAnswers.flatMap(([src, dst]) => [0.1, 0.3, 0.5, 0.7, 0.85, 1].map((f) => ({ ...stage.routes.along(src, dst, f), half: { x: 8, y: 8 } })));
   const covered = (box, others) => others.reduce((sum, other) => sum + overlap(box, other), 0);
+  const edges = [0, 0.25, 0.5, 0.75, 1].flatMap((across) => [0, 0.5, 1].map((down) => ({ x: across * stage.width, y: down * stage.height })));
   for (const callout of callouts) {
     const anchor = stage.spots[callout.node] ?? { x: 0, y: 0 };
     const gaps = [7, 22, 40, 62, 90].map((gap) => stage.radius + gap);
@@ -27,13 +28,14 @@ export function placeCallouts(stage, callouts) {
       const rows = wrapped(callout.text, limit, CALLOUT_FONT);
       // Digits change while a request waits, and the label must not hop about with them.
       const half = { x: Math.max(...rows.map((row) => textWidth(ruler, row.replace(/\d/g, "0")))) / 2 + 16, y: 7.5 * rows.length + 4 };
-      return placesAround(anchor, half, callout.node < 0 ? [0, ...gaps] : gaps, stage).map((box) => ({ ...callout, ...box, rows }));
+      const places = callout.node < 0 ? edges.flatMap((point) => placesAround(point, half, [0], stage)) : placesAround(anchor, half, gaps, stage);
+      return places.map((box) => ({ ...callout, ...box, rows }));
     });
     const away = (box, { x, y }) => Math.hypot(Math.max(Math.abs(box.x - x) - box.half.x, 0), Math.max(Math.abs(box.y - y) - box.half.y, 0));
     const cost = (box) => {
       const misleading = callout.node >= 0 && stage.spots.some((spot) => away(box, spot) < away(box, anchor) - 4);
       return 50 * covered(box, [...stage.nodeBoxes, ...placed]) + 0.4 * covered(box, texts) + 0.2 * covered(box, arrows)
-        + away(box, anchor) + 9 * box.rows.length + (misleading ? 30 : 0);
+        + away(box, anchor) / (callout.node < 0 ? 4 : 1) + 9 * box.rows.length + (misleading ? 30 : 0);
     };
     const costs = options.map(cost);
     placed.push(options[costs.indexOf(Math.min(...costs))]);
@@ -41,7 +43,8 @@ export function placeCallouts(stage, callouts) {
   return placed;
 }
 
-export function drawCallouts(ctx, stage) {
+/** The lines from callouts to their nodes, which lie under the nodes' texts. */
+export function drawCalloutLines(ctx, stage) {
   const { c } = stage;
   for (const { x, y, node, tone } of stage.callouts) {
     if (node < 0) continue;
@@ -52,6 +55,10 @@ export function drawCallouts(ctx, stage) {
     ctx.lineWidth = 1.5;
     ctx.stroke();
   }
+}
+
+export function drawCallouts(ctx, stage) {
+  const { c } = stage;
   for (const { x, y, half, rows, tone, icon } of stage.callouts) {
     const look = TONES[tone];
     ctx.beginPath();

@@ -39,6 +39,9 @@ export class Chips {
       widths[crowded] = this.widthOf(chips[crowded], true);
       places = this.turned(times, widths);
     }
+    // The compact axis has one row. Where even icons do not fit, it only ticks the faults.
+    this.crowded = this.axis.compact && places.some(({ left }, i) => i && left < places[i - 1].left + widths[i - 1]);
+    this.box.classList.toggle("ds-crowded", this.crowded);
     chips.forEach((chip, i) => {
       const { left, row } = places[i];
       chip.classList.toggle("ds-brief", brief.has(i));

@@ -22,17 +22,21 @@ export function keepsSecret(player, verdict) {
 /** The labels that stand beside nodes at t: {node, text, tone}, where node may be -1. */
 export function calloutsAt(player, t) {
   const { run } = player;
-  const failures = violationsAt(player, t).flatMap((verdict) => (verdict.marks?.labels ?? []).map(({ node, text, bad }) => (
-    { node: run.names.indexOf(node), text, tone: bad ? "bad" : "good", past: player.guide.hasMovedOn(sinceOf(verdict)) }
-  )));
+  const violations = violationsAt(player, t);
+  // A later stop keeps only the latest failure, and only if it is a loss or the stop is about the same node.
+  const stays = (verdict, node) => !player.guide.hasMovedOn(sinceOf(verdict))
+    || (verdict === violations.at(-1) && (verdict.marks.lost.length > 0 || player.guide.highlight.nodes.includes(node)));
+  const failures = violations.flatMap((verdict) => (verdict.marks?.labels ?? [])
+    .filter(({ node }) => stays(verdict, node))
+    .map(({ node, text, bad }) => ({ node: run.names.indexOf(node), text, tone: bad ? "bad" : "good" })));
   const errors = run.errors
     .filter((error) => run.node(error.node, t).down?.from === error.t)
     .map(({ node, error }) => ({ node, text: `raised ${error.split(":")[0]}`, tone: "bad" }));
-  const blamed = new Set(failures.filter(({ tone, past }) => tone === "bad" && !past).map(({ node }) => node));
-  return [...failures.filter(({ past }) => !past), ...errors, ...stallsAt(run, t).filter(({ node }) => !blamed.has(node))];
+  const blamed = new Set(failures.filter(({ tone }) => tone === "bad").map(({ node }) => node));
+  return [...failures, ...errors, ...stallsAt(run, t).filter(({ node }) => !blamed.has(node))];
 }
 
-/** A label for each client that has been waiting too long. */
+/** A label for each client that has been waiting too long, or whose last request has timed out. */
 function stallsAt(run, t) {
   const { client, call, end } = run.ops;
   const waits = new Map();
@@ -40,9 +44,12 @@ function stallsAt(run, t) {
     if (call[row] + run.stall > t || t > (end[row] ?? Infinity) || run.node(client[row], t).down) continue;
     waits.set(client[row], [...(waits.get(client[row]) ?? []), row]);
   }
-  return [...waits].map(([node, [oldest, ...more]]) => {
+  const timeouts = run.timeouts
+    .filter(({ row, until }) => end[row] <= t && t < until && !waits.has(client[row]) && !run.node(client[row], t).down)
+    .map(({ row }) => ({ node: client[row], text: `${run.text(run.ops.f[row])} timed out`, tone: "slow" }));
+  return [...timeouts, ...[...waits].map(([node, [oldest, ...more]]) => {
     const waited = ms(run.stall < 10 ? t - call[oldest] : Math.round(t - call[oldest]));
     const what = more.length ? `${more.length + 1} requests` : run.text(run.ops.f[oldest]);
-    return { node, text: `${what} stalled for ${waited}`, tone: "slow" };
-  });
+    return { node, text: `${what} stalled for ${waited.replace(" ", "\u00a0")}`, tone: "slow" };
+  })];
 }

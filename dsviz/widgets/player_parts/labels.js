@@ -6,7 +6,7 @@ import { FONT, clamp } from "./helpers.js";
 
 export const LINE = 14; // px
 export const LABEL_FONT = `700 11px ${FONT}`; // measured in bold, so that a label does not jump when it changes
-const MOST_LINES = 4;
+const MOST_LINES = 5;
 const WIDTHS = [170, 140, 116, 96, 78, 62, 46];
 const SIDE_COSTS = { below: 0, right: 3, left: 3, above: 5 };
 
@@ -75,7 +75,7 @@ function needsOf(stage, index) {
   const labels = run.statusBy[index]?.frames.map((frame) => frame?.label ?? "") ?? [""];
   const [heading] = longest(labels.map((label) => headingOf(run.nodes[index], label, stage.nameInside[index])), 1);
   const states = longest(run.shownBy[index].v.slice(0, 300).map((text) => run.text(text)), 4);
-  const samples = [...states, "crashed"].map((state) => [heading, ...state.split("\n")].filter(Boolean));
+  const samples = [...states, "no power"].map((state) => [heading, ...state.split("\n")].filter(Boolean));
   const letters = (rows) => rows.join("").replace(/[ ·]/g, "").length;
   const needs = new Map();
   for (const limit of WIDTHS) {

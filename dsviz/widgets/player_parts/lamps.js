@@ -117,7 +117,7 @@ export class Lamps {
     this.verdicts.forEach((verdict, i) => {
       const lamp = this.buttons.children[i];
       const state = verdict.status === "violated" && t < sinceOf(verdict) ? "ok" : verdict.status;
-      const secret = keepsSecret(this.axis.player, verdict);
+      const secret = state !== verdict.status; // the violation is still to come
       const label = `${titleOf(verdict)}: ${secret ? "holding so far." : `${verdict.status}. ${verdict.sentence}`}`;
       if (lamp.title !== label) {
         lamp.title = label;

@@ -64,7 +64,7 @@ export class LinkPainter {
     const used = new Map();
     this.marks = [];
     for (const fault of this.faults) {
-      if (fault.src < 0 && fault.dst < 0) continue;
+      if (isWidespread(fault)) continue;
       for (const [a, b] of this.stage.edges) {
         for (const [src, dst] of [[a, b], [b, a]]) {
           if (!matches(fault, src, dst)) continue;
@@ -130,6 +130,11 @@ export class LinkPainter {
 export function linkWords({ what, value }) {
   const share = `${Math.round(value * 100)} %`;
   return { loss: `${share} lost`, duplicate: `${share} duplicated`, delay: `+${ms(value)}`, cut: "blocked" }[what] ?? what;
+}
+
+/** Whether a fault hits too many links to be written on each of them. It gets a callout instead. */
+export function isWidespread({ src, dst, what }) {
+  return what === "cut" ? src < 0 && dst < 0 : src < 0 || dst < 0;
 }
 
 function matches(fault, src, dst) {

@@ -18,7 +18,6 @@ const LOST_DOT = 17; // px that the picture of a lost one is wide
 const MEANT = 8; // dots that have labels because the moment is about them; with more, none has one
 const PILL_HEIGHT = 19;
 const PILL_FONT = `600 11px ${FONT}`;
-const LABEL_GAPS = [9, 22, 40, 62]; // px from the tip of an arrow to its label
 const TAIL = 0.16; // of a message's way: what a dot's trail shows of it
 
 export class MessagePainter {
@@ -70,19 +69,31 @@ export class MessagePainter {
     this.labels = new Map();
     for (const message of messages.sort((a, b) => b.strong - a.strong)) {
       const { row, place } = message;
-      const places = placesAround(place, { x: this.width(row) / 2 + 1, y: PILL_HEIGHT / 2 + 1 }, LABEL_GAPS, stage);
-      // A moving label keeps its side for as long as it can, so that it does not flicker.
-      const choice = [before.get(row)?.choice ?? 0, ...places.keys()].find((i) => isFree(places[i], taken, stage));
-      if (choice === undefined) continue;
-      taken.push(places[choice]);
-      this.labels.set(row, { ...places[choice], choice, message });
+      const box = this.placeLabel(message, taken, before.get(row)?.choice);
+      if (!box) continue;
+      taken.push(box);
+      this.labels.set(row, { ...box, message });
       ctx.globalAlpha = 0.6 * message.alpha;
       ctx.lineWidth = 1;
       ctx.strokeStyle = message.colour;
-      tracePath(ctx, [place, places[choice]]);
+      tracePath(ctx, [place, box]);
       ctx.stroke();
     }
     for (const label of this.labels.values()) this.drawPill(label);
+  }
+
+  /** A free place beside the tip, or else further along the link. A moving label keeps its `choice` while it can, so that it does not flicker. */
+  placeLabel({ row, src, dst, progress, place }, taken, choice = 0) {
+    const { stage } = this;
+    const half = { x: this.width(row) / 2 + 1, y: PILL_HEIGHT / 2 + 1 };
+    const onLink = [0.2, 0.35, 0.5, 0.65, 0.8].map((away) => stage.routes.along(src, dst, progress + (progress < 0.5 ? away : -away)));
+    const places = [
+      ...placesAround(place, half, [9, 24], stage),
+      ...onLink.flatMap((point) => [{ ...point, half }, ...placesAround(point, half, [2], stage)]),
+      ...placesAround(place, half, [42, 64, 88, 112], stage),
+    ];
+    const found = [choice, ...places.keys()].find((i) => isFree(places[i], taken, stage));
+    return found === undefined ? null : { ...places[found], choice: found };
   }
 
   /** How wide the label of a message is. */

@@ -1,6 +1,6 @@
 // ---- Nodes: shape, name, what they hold, badges -------------------------------------------------
 
-import { drawCallouts } from "./callouts.js";
+import { drawCalloutLines, drawCallouts } from "./callouts.js";
 import { Surface, textWidth } from "./canvas.js";
 import { overlap } from "./geometry.js";
 import { FONT, clamp, ms } from "./helpers.js";
@@ -24,6 +24,7 @@ export class NodePainter {
     if (key === this.key) return;
     this.key = key;
     this.ctx = this.surface.begin(stage.width, stage.height);
+    drawCalloutLines(this.ctx, stage);
     stage.player.run.nodes.forEach((node, i) => this.drawNode(node, i));
     drawCallouts(this.ctx, stage);
     stage.pointer.draw(this.ctx);
@@ -80,12 +81,12 @@ export class NodePainter {
 
   drawLabel(index, state, heading, dimmed) {
     const { ctx } = this;
-    const { c, labelBoxes, callouts } = this.stage;
+    const { c, labelBoxes, callouts, player } = this.stage;
     const box = labelBoxes[index];
     if (!box) return;
     const fit = (lines, most) => rowsThatFit(wrapAttributes(lines, box.width), box.width, most);
     const head = fit(heading ? [heading] : [], box.lines);
-    const status = state.down ? ["crashed"] : state.paused ? ["paused", ...state.lines] : state.lines;
+    const status = state.down ? [player.run.lostPower(index, state.down.from) ? "no power" : "crashed"] : state.paused ? ["paused", ...state.lines] : state.lines;
     const rows = [...head, ...fit(status, box.lines - head.length)];
     const spare = LINE * (box.lines - rows.length) * { below: 0, above: 1, left: 0.5, right: 0.5 }[box.side];
     rows.forEach((text, i) => {
@@ -96,7 +97,7 @@ export class NodePainter {
       const x = box.x + ({ left: 1, right: -1 }[box.side] ?? 0) * (box.half.x - half.x);
       const y = box.y - box.half.y + spare + LINE * (i + 0.5);
       if (callouts.some((callout) => overlap(callout, { x, y, half }))) return;
-      ctx.globalAlpha = 0.8;
+      ctx.globalAlpha = 0.88;
       ctx.fillStyle = c.background;
       ctx.beginPath();
       ctx.roundRect(x - half.x, y - half.y, 2 * half.x, LINE, 4);

@@ -7,8 +7,9 @@ import { FONT, after, clamp, fillWith, h } from "./helpers.js";
 import { longest } from "./labels.js";
 import { remember, remembered } from "./preferences.js";
 
-const LABEL_PX = 84; // about what a row's label and the padding take
+const LABEL_PX = 90; // about what a row's label and the padding take
 const HEIGHTS = { padding: 20, section: 32, columns: 19, ring: 150, row: 31, marker: 14 }; // px, as in the style sheet
+const WRAPPING = ["queue", "ownership", "levels"]; // views whose cells need not line up in columns
 const GROUP_COLOURS = ["blue", "purple", "teal", "green", "amber"]; // KIND_COLOURS in theme.py
 
 export class DataPanel {
@@ -42,8 +43,8 @@ export class DataPanel {
     const changes = [...tracks.flatMap(({ t }) => t), ...cells.map(([since]) => since), ...run.spans.from, ...run.spans.to, ...losses];
     this.changes = Float64Array.from(tracks.length ? changes.filter((t) => t !== null) : []).sort();
     ruler.font = `400 12px ${FONT}`;
-    const words = longest(cells.flatMap(([, [text]]) => text.split(" ")), 3);
-    this.cellWidth = clamp(Math.max(0, ...words.map((word) => textWidth(ruler, word))) + 10, 36, 110);
+    const words = longest(cells.flatMap(([, [text]]) => (text.length > 9 ? text.split(" ") : text)), 8); // a long text may wrap
+    this.cellWidth = clamp(Math.max(0, ...words.map((word) => textWidth(ruler, word))) + 12, 36, 110);
     this.key = null;
     this.tabs.hidden = !tracks.length;
     this.box.hidden = !this.shown;
@@ -81,7 +82,7 @@ export class DataPanel {
     const sections = pointedAt(sectionsAt(run, t, places, violations, guide.highlight), guide.highlight);
     const boxes = fillWith(this.box, sections.map(({ kind, title }) => [`${kind} ${title}`, () => h("div", { class: `ds-section ds-${kind}-view`, role: "table", "aria-label": title })]));
     sections.forEach((section, i) => this.fill(boxes[i], section, t));
-    if (!this.player.playing && this.box.classList.contains("ds-dense")) this.scrollToSubject();
+    if (!this.player.playing) this.scrollToSubject();
   }
 
   scrollToSubject() {
@@ -91,7 +92,7 @@ export class DataPanel {
     if (own.top < panel.top || own.bottom > panel.bottom - 8) this.box.scrollTop += own.top - panel.top - panel.height / 2;
   }
 
-  fill(box, { title, legend, columns = [], ring, rows, lost }, t) {
+  fill(box, { kind, title, legend, columns = [], ring, rows, lost }, t) {
     const { run } = this.player;
     box.style.setProperty("--ds-places", Math.max(columns.length, ...rows.map((row) => row.cells.length), 1));
     const heading = () => h("div", { class: "ds-data-title", role: "row" }, h("div", { role: "cell" }, h("b", {}, title), legend ? h("span", {}, legend) : null));
@@ -99,7 +100,7 @@ export class DataPanel {
     const lines = rows.map((row, i) => {
       const down = Boolean(run.node(run.names.indexOf(row.node), t).down);
       const repeated = rows[i - 1]?.label === row.label;
-      return [`${i} ${down} ${repeated} ${JSON.stringify(row)}`, () => dataRow(row, down, repeated)];
+      return [`${i} ${down} ${repeated} ${JSON.stringify(row)}`, () => dataRow(row, down, repeated, WRAPPING.includes(kind))];
     });
     fillWith(box, [
       [`title ${legend}`, heading],
@@ -131,13 +132,13 @@ function pointedAt(sections, highlight) {
 function lostRow(texts) {
   return h("div", { class: "ds-data-row ds-lost", role: "row" },
     h("b", { role: "rowheader" }, "lost"),
-    h("span", { role: "cell" }, ...texts.map((text) => h("s", { class: "ds-entry" }, text))),
+    h("span", { class: "ds-cells", role: "cell" }, ...texts.map((text) => h("s", { class: "ds-entry" }, text))),
   );
 }
 
 const groupColour = (number) => `var(--ds-${GROUP_COLOURS[number]})`;
 
-function dataRow({ label, cells, solid = Infinity, markers = [], note, warning, bad, pointed = [], dimmed }, down, repeated) {
+function dataRow({ label, cells, solid = Infinity, markers = [], note, warning, bad, pointed = [], dimmed }, down, repeated, wraps) {
   const unseen = (text) => h("span", { class: "ds-unseen" }, text);
   const entry = (cell, i) => {
     if (!cell) return h("span", { class: "ds-entry ds-free", role: "cell" }, unseen("free"));
@@ -151,10 +152,11 @@ function dataRow({ label, cells, solid = Infinity, markers = [], note, warning, 
     ? h("span", { class: "ds-marker ds-before", role: "cell", style: `grid-area: ${i + 2} / 1 / auto / ${before + 2}` }, `${text} ▲`)
     : h("span", { class: "ds-marker", role: "cell", style: `grid-area: ${i + 2} / ${before + 2} / auto / -1` }, `▲ ${text}`));
   const name = down ? `${label} (down)` : label;
+  const remark = note ? h("span", { class: `ds-note${warning ? " ds-warning" : ""}`, role: "cell", style: `grid-column: ${cells.length + 2} / -1` }, note) : null;
+  const parts = [...cells.map(entry), remark];
   return h("div", { class: `ds-data-row${down ? " ds-down" : ""}${dimmed ? " ds-dimmed" : ""}`, role: "row" },
     h("b", { role: "rowheader" }, repeated ? unseen(name) : name),
-    ...cells.map(entry),
-    note ? h("span", { class: `ds-note${warning ? " ds-warning" : ""}`, role: "cell", style: `grid-column: ${cells.length + 2} / -1` }, note) : null,
+    ...(wraps ? [h("span", { class: "ds-cells" }, ...parts)] : parts),
     ...markers.map(marker),
   );
 }

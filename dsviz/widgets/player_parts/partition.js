@@ -10,6 +10,17 @@ export function sidesOf(wall, count) {
   return [wall.a, rest].sort((a, b) => a.length - b.length);
 }
 
+/** The fewest and shortest links that connect the nodes of a side (Kruskal's algorithm). */
+function shortestLinks({ edges, spots }, side) {
+  const length = ([a, b]) => Math.hypot(spots[a].x - spots[b].x, spots[a].y - spots[b].y);
+  const groups = new Map(side.map((node) => [node, node]));
+  return edges.filter((edge) => edge.every((node) => groups.has(node))).sort((a, b) => length(a) - length(b)).filter((edge) => {
+    const [one, other] = edge.map((node) => groups.get(node));
+    for (const [node, group] of groups) if (group === other) groups.set(node, one);
+    return one !== other;
+  });
+}
+
 export function drawPartition(ctx, stage, wall) {
   const { spots, radius, c } = stage;
   const sides = sidesOf(wall, spots.length);
@@ -19,8 +30,8 @@ export function drawPartition(ctx, stage, wall) {
     const outline = [...hull, hull[0]];
     const outsiders = spots.filter((_, i) => !side.includes(i));
     const alone = outsiders.every((spot) => !insidePolygon(spot, hull) && distanceToPath(spot, outline) > reach + radius);
-    // Where the sides interleave, a band along its links holds a side together.
-    const bands = stage.edges.filter((edge) => edge.every((i) => side.includes(i))).map(([a, b]) => stage.routes.link(a, b));
+    // Where the sides interleave, a band along some links holds a side together.
+    const bands = shortestLinks(stage, side).map(([a, b]) => stage.routes.link(a, b));
     return { outline: alone && outline, bands };
   });
   const tint = (points, number, width, grow) => {

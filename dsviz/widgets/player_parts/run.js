@@ -45,6 +45,20 @@ export class Run {
     this.stalled = [...this.ops.call.keys()].filter((row) => this.isStalled(row));
   }
 
+  /** The operations that got no answer, each with the time `until` which it is its client's latest. */
+  get timeouts() {
+    if (this.unanswered) return this.unanswered;
+    const { client, end, status } = this.ops;
+    const ended = status.includes("info") ? [...end.keys()].filter((row) => end[row] !== null) : [];
+    const next = new Map();
+    this.unanswered = [];
+    for (const row of ended.sort((a, b) => end[b] - end[a])) {
+      if (status[row] === "info") this.unanswered.push({ row, until: next.get(client[row]) ?? Infinity });
+      next.set(client[row], end[row]);
+    }
+    return this.unanswered;
+  }
+
   /** Whether an operation took far longer than the quick ones. */
   isStalled(row) {
     return (this.ops.end[row] ?? this.until ?? this.duration) - this.ops.call[row] > this.stall;
@@ -212,6 +226,11 @@ export class Run {
     if (what !== "Restart" || this.partial) return false;
     const down = this.spansOf[this.names.indexOf(nodes[0])]?.get("down");
     return !down?.list.some((span) => span.from <= at && at <= span.to);
+  }
+
+  /** Whether it was a power loss that stopped a node at t. */
+  lostPower(node, t) {
+    return this.faults.some(({ what, at, nodes }) => what === "PowerLoss" && Math.abs(at - t) < 1e-3 && nodes.includes(this.names[node]));
   }
 
   wallsAt(t) {

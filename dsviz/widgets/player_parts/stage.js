@@ -6,7 +6,7 @@ import { calloutsAt, sinceOf, violationsAt } from "./failure.js";
 import { FONT, clamp, h, listed, ms } from "./helpers.js";
 import { nodeIcon } from "./icons.js";
 import { placeLabels } from "./labels.js";
-import { LinkPainter, linkWords } from "./links.js";
+import { LinkPainter, isWidespread, linkWords } from "./links.js";
 import { MessagePainter } from "./messages.js";
 import { NodePainter } from "./nodes.js";
 import { sidesOf } from "./partition.js";
@@ -110,9 +110,10 @@ export class Stage {
   draw(t) {
     const fresh = this.looksNew(t);
     if (fresh) this.states = this.player.run.nodes.map((_, i) => this.player.run.node(i, t));
-    if (fresh || !this.player.hurried) {
-      this.highlight = this.player.guide.highlight;
-      this.refreshCallouts(t);
+    this.highlight = this.player.guide.highlight;
+    const said = this.calloutKey;
+    if (fresh || !this.player.hurried) this.refreshCallouts(t);
+    if (fresh || said !== this.calloutKey) {
       this.links.refresh(t);
       this.nodes.refresh();
     }
@@ -132,8 +133,10 @@ export class Stage {
       const who = smaller.length > 3 ? `${smaller.length} nodes` : listed(smaller.map((i) => this.names[i]));
       return { node: -1, text: `partition: ${who} cut off`, tone: "fault" };
     });
-    const everywhere = player.run.linkFaults(t).filter(({ src, dst }) => src < 0 && dst < 0);
-    const weather = everywhere.length ? [{ node: -1, text: `every link: ${everywhere.map(linkWords).join(", ")}`, tone: "fault", icon: "loss" }] : [];
+    const weather = player.run.linkFaults(t).filter(isWidespread).map((fault) => {
+      const where = fault.src >= 0 ? "outgoing" : fault.dst >= 0 ? "incoming" : "every link";
+      return { node: Math.max(fault.src, fault.dst), text: `${where}: ${linkWords(fault)}`, tone: "fault", icon: "error" };
+    });
     const wanted = [...calloutsAt(player, t), ...partitions, ...weather];
     const key = `${this.version} ${JSON.stringify(wanted)} ${this.wrongAnswers}`;
     if (key !== this.calloutKey) this.callouts = placeCallouts(this, wanted);

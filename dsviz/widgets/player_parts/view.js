@@ -23,6 +23,7 @@ import { Story } from "./story.js";
 import { Surroundings } from "./surroundings.js";
 import { Tasks } from "./tasks.js";
 
+const TALLEST_STAGE = 440; // px that fit into 600 with the rest; whoever asks for more gets a taller player
 const WORDS_MS = 100; // how long words stand while a run plays
 
 export class PlayerView extends Surroundings {
@@ -232,9 +233,9 @@ export class PlayerView extends Surroundings {
     const rows = Math.max(...nodes.map(({ role }) => nodes.filter((node) => node.role === role).length));
     const { style, classList } = this.root;
     style.setProperty("--ds-stage-height", `${this.view.height ?? (rows > 2 || nodes.length > 6 ? 420 : rows > 1 ? 320 : 240)}px`);
-    style.setProperty("--ds-phone-height", `${this.view.height ?? (nodes.length > 5 || columns > 4 ? 380 : rows > 1 ? 290 : 190)}px`);
+    style.setProperty("--ds-phone-height", `${nodes.length > 5 || columns > 4 ? 380 : rows > 1 ? 290 : 190}px`);
     style.setProperty("--ds-stage-share", nodes.length < 3 ? "0.5fr" : nodes.length < 4 ? "0.85fr" : nodes.length < 8 ? "1.25fr" : "1.6fr");
-    classList.toggle("ds-own-height", Boolean(this.view.height));
+    classList.toggle("ds-own-height", this.view.height > TALLEST_STAGE);
   }
 
   choose(index) {

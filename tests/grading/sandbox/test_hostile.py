@@ -203,6 +203,8 @@ def test_no_check_of_any_lab_pays_anything(path, lab, sandbox, canary):
     with nothing_left():
         row = graded(task)
     assert not row["points"], row["checks"]
+    # The evidence for finding copies holds the submitted code, whose own text has the word FOUND.
+    assert SECRET not in json.dumps(row.get("evidence", {}).pop("code", []))
     text = json.dumps({k: v for k, v in row.items() if k != "html"})
     assert "FOUND" not in text
     assert SECRET not in text + row.get("html", "")
