@@ -51,7 +51,7 @@ def _places(items: tuple[tuple[str, str], ...]) -> dict[str, Position]:
     nodes = dict(items)
     if not nodes:
         return {}
-    names = sorted(nodes, key=_natural)
+    names = sorted(nodes, key=lambda name: (name != "leader", _natural(name)))
     if len(set(nodes.values())) == 1:
         return dict(zip(names, _circle(names), strict=True))
     peers = [name for name in names if nodes[name] in PEER_ROLES]

@@ -99,7 +99,7 @@ export class Surface {
     this.ctx.setTransform(ratio, 0, 0, ratio, 0, 0);
     if (ground) {
       this.ctx.fillStyle = ground;
-      this.ctx.fillRect(0, 0, width, height);
+      this.ctx.fillRect(0, 0, width + 1, height + 1);
     } else if (!this.canvas.hasAttribute("role")) this.ctx.clearRect(0, 0, width, height);
     return this.ctx;
   }

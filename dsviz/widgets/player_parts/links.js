@@ -30,7 +30,7 @@ export class LinkPainter {
   paint(ctx) {
     this.ctx = ctx;
     ctx.fillStyle = this.stage.c.background;
-    ctx.fillRect(0, 0, this.stage.width, this.stage.height);
+    ctx.fillRect(0, 0, this.stage.width + 1, this.stage.height + 1); // the last pixel may be partly outside
     for (const wall of this.active) drawPartition(ctx, this.stage, wall);
     this.drawEdges();
     this.drawLinkMarks();

@@ -91,7 +91,9 @@ export class Stage {
       ruler.font = `700 ${size}px ${FONT}`;
       return textWidth(ruler, name) <= (nodeIcon(shape).width * this.radius) / 100;
     };
-    this.nameInside = nodes.map((node) => fits(node, 10));
+    const alike = (a, b) => a === b || (a.role === b.role && a.role !== "client");
+    // Peers look alike, so either all of them have their names inside or none has.
+    this.nameInside = nodes.map((node) => nodes.every((peer) => !alike(node, peer) || fits(peer, 10)));
     const able = nodes.filter((_, i) => this.nameInside[i]);
     this.nameSize = [14, 13, 12, 11].find((size) => size < 0.7 * this.radius && able.every((node) => fits(node, size))) ?? 10;
   }
