@@ -185,7 +185,7 @@ export class MessagePainter {
     const { src, dst, kind, label } = run.flights;
     const progress = Math.min(this.progress(row), this.stops(row));
     const strong = marked.flights.has(row) || this.highlighted(row);
-    const aside = stage.highlight?.kinds.length > 0 || stage.dims(src[row]) || stage.dims(dst[row]);
+    const aside = stage.highlight?.kinds.length > 0 || (stage.highlight && this.fails(row)) || stage.dims(src[row]) || stage.dims(dst[row]);
     return {
       row, src: src[row], dst: dst[row], progress, strong,
       dimmed: !strong && aside,
