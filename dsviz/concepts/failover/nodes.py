@@ -82,7 +82,9 @@ class Database(Node):
         self.alone = False  # leads, and the other one has not joined yet
         self.records: list[Any] = []
         self.waiting: dict[int, Message] = {}
-        self.heard = dict.fromkeys(self.monitors, self.now)  # when the beat was sent that they had
+        # The first lease runs from the start of the run, when the monitors began to wait. A node
+        # that lost power before its first sync cannot tell that this is not its first start.
+        self.heard = dict.fromkeys(self.monitors, 0.0)  # when the beat was sent that they had
         self.silent: dict[str, float] = {}  # which monitors suspect the leader, and since when
         self.asked, self.votes = 0, set[str]()
         self.on_timer_beat()

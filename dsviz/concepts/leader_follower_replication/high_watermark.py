@@ -130,6 +130,7 @@ class Controller(Node):
 
     def on_start(self) -> None:
         self.leader, self.epoch, self.up = self.brokers[1], 1, ()
+        self.any_gone = False
 
     def on_hello(self, msg: Message) -> None:
         self.up = (*(b for b in self.up if b != msg.src), msg.src)
@@ -137,6 +138,7 @@ class Controller(Node):
 
     def on_gone(self, msg: Message) -> None:
         """Somebody noticed that a broker is gone: the other one leads, in a new epoch."""
+        self.any_gone = True
         self.up = tuple(b for b in self.up if b != msg.key)
         if self.leader == msg.key and self.up:
             self.leader, self.epoch = self.up[0], self.epoch + 1
@@ -144,7 +146,9 @@ class Controller(Node):
         self.reply(msg, "ok")
 
     def tell(self) -> None:
-        alone = len(self.up) < len(self.brokers)
+        # A follower that is only late may still be elected, so the leader has to wait for it.
+        late = not self.any_gone and self.leader in self.up
+        alone = len(self.up) < len(self.brokers) and not late
         self.broadcast(self.up, "role", leader=self.leader, epoch=self.epoch, alone=alone)
 
 

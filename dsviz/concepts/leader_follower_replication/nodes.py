@@ -32,7 +32,13 @@ class Server(Node):
 
     def on_start(self) -> None:
         write_again(self.disk, "log")
-        self.entries: list[Any] = list(self.disk.read("log", default=[]))
+        stored = self.disk.read("log", default=[])
+        # A power loss may keep an entry and lose the one before it, so each has its position.
+        whole = next((i for i, (at, _) in enumerate(stored) if at != i), len(stored))
+        if whole < len(stored):
+            self.disk.truncate("log", whole)
+            self.disk.sync()
+        self.entries: list[Any] = [entry for _, entry in stored[:whole]]
         self.flushed = self.applied = self.told = self.written
         self.syncing = False
         self.applying = False
@@ -113,8 +119,8 @@ class Server(Node):
 
     def keep(self, entries: list[Any]) -> None:
         for entry in entries:
+            self.disk.append("log", (self.written, entry))
             self.entries.append(entry)
-            self.disk.append("log", entry)
         self.progress()
 
     def progress(self) -> None:

@@ -109,6 +109,15 @@ def test_torn_commits_torn_logs_late_polls_and_reused_versions_do_no_harm(system
     assert aimed_at(target, [seed]) is None
 
 
+@pytest.mark.parametrize(
+    ("system", "seed"),
+    [("failover", 432), ("high_watermark", 369), ("leader_follower_replication", 751)],
+)
+def test_a_late_first_start_a_late_follower_and_a_gap_in_the_log_do_no_harm(system, seed):
+    [target] = targets(system, "correct")
+    assert aimed_at(target, [seed]) is None
+
+
 def test_aimed_faults_break_what_is_not_correct():
     [target] = targets("idempotence", "no key")
     assert aimed_at(target, range(12))
