@@ -8,6 +8,7 @@ import { FINE, FONT, clamp, h, moveTo, ms, roundStep } from "./helpers.js";
 import { drawBadge, drawIcon } from "./icons.js";
 import { Lamps, titleOf } from "./lamps.js";
 import { Lanes } from "./lanes.js";
+import { jumpToVerdict } from "./marking.js";
 import { byName } from "./run.js";
 import { Tip } from "./tip.js";
 
@@ -335,7 +336,7 @@ export class Axis {
     const lamp = this.compact ? -1 : this.lamps.at(y);
     const operation = this.operationAt(x, y);
     if (operation >= 0 && this.player.live) this.player.askWhy(operation);
-    else if (lamp >= 0) this.player.jumpToVerdict(lamp);
+    else if (lamp >= 0) jumpToVerdict(this.player, lamp);
     else {
       this.player.pause();
       this.player.seek(this.timeAt(x));

@@ -5,6 +5,7 @@ import { keepsSecret, sinceOf } from "./failure.js";
 import { FONT, h, ms } from "./helpers.js";
 import { shapePath } from "./icons.js";
 import { wrapped } from "./labels.js";
+import { jumpToVerdict } from "./marking.js";
 
 /** The name of a check as a reader sees it. Most have no label, nor do those in older saved pages. */
 export function titleOf(verdict) {
@@ -28,7 +29,7 @@ export class Lamps {
     const { player } = this.axis;
     this.buttons.replaceChildren(...this.verdicts.map((verdict, i) =>
       h("button", {
-        type: "button", class: "ds-lamp", "aria-pressed": "false", onclick: () => player.jumpToVerdict(i),
+        type: "button", class: "ds-lamp", "aria-pressed": "false", onclick: () => jumpToVerdict(player, i),
       }, h("i"), h("span", {}, titleOf(verdict))),
     ));
     this.sentences.replaceChildren(...this.verdicts.map((verdict) => {

@@ -11,11 +11,14 @@ import { Guide } from "./guide.js";
 import { Head } from "./head.js";
 import { clamp, h, ms, roundStep, write } from "./helpers.js";
 import { icon, iconButton } from "./icons.js";
+import { handleKey } from "./keys.js";
 import { HEARTBEATS, Legend } from "./legend.js";
+import { markWhy, noMarks, showMarked } from "./marking.js";
 import { Menu } from "./menu.js";
 import { DataPanel } from "./panel.js";
 import { remember, remembered } from "./preferences.js";
 import { Result } from "./result.js";
+import { setRoom } from "./room.js";
 import { Difference, Run, STEP_WHAT } from "./run.js";
 import { SpaceTime } from "./spacetime.js";
 import { Stage } from "./stage.js";
@@ -23,7 +26,6 @@ import { Story } from "./story.js";
 import { Surroundings } from "./surroundings.js";
 import { Tasks } from "./tasks.js";
 
-const TALLEST_STAGE = 440; // px that fit into 600 with the rest; whoever asks for more gets a taller player
 const WORDS_MS = 100; // how long words stand while a run plays
 
 export class PlayerView extends Surroundings {
@@ -82,7 +84,7 @@ export class PlayerView extends Surroundings {
     this.foot = new Foot(this, inspector);
     this.root.append(calm, this.problem, inspector);
     this.setInspecting(remembered("inspect"));
-    this.root.addEventListener("keydown", (event) => this.key(event));
+    this.root.addEventListener("keydown", (event) => handleKey(this, event));
   }
 
   setInspecting(inspecting) {
@@ -166,7 +168,7 @@ export class PlayerView extends Surroundings {
     const steps = changed && !first ? view.why?.steps ?? [] : [];
     if (steps.length) {
       this.goMarked(steps.at(-1).t);
-      this.showMarked();
+      showMarked(this);
     }
   }
 
@@ -210,7 +212,7 @@ export class PlayerView extends Surroundings {
     this.look += 1;
     this.marked = noMarks();
     this.t = clamp(this.t, 0, this.run.duration);
-    this.setRoom();
+    setRoom(this);
     // What changes the page comes before what reads sizes from it, so that it is laid out once.
     this.story.fill();
     this.bar.fill();
@@ -223,37 +225,13 @@ export class PlayerView extends Surroundings {
     this.spacetime.setRuns(this.runs);
     this.axis.setRuns();
     this.stage.setRuns(this.runs);
-    this.markWhy();
-  }
-
-  /** Say how much room the cluster and the data need. The style sheet fits that into the player. */
-  setRoom() {
-    const { nodes } = this.run;
-    const columns = new Set(nodes.map(({ x }) => Math.round(x * 7))).size;
-    const rows = Math.max(...nodes.map(({ role }) => nodes.filter((node) => node.role === role).length));
-    const { style, classList } = this.root;
-    style.setProperty("--ds-stage-height", `${this.view.height ?? (rows > 2 || nodes.length > 6 ? 420 : rows > 1 ? 320 : 240)}px`);
-    style.setProperty("--ds-phone-height", `${nodes.length > 5 || columns > 4 ? 380 : rows > 1 ? 290 : 190}px`);
-    style.setProperty("--ds-stage-share", nodes.length < 3 ? "0.5fr" : nodes.length < 4 ? "0.85fr" : nodes.length < 8 ? "1.25fr" : "1.6fr");
-    classList.toggle("ds-own-height", this.view.height > TALLEST_STAGE);
+    markWhy(this);
   }
 
   choose(index) {
     this.active = index;
     this.select();
     this.drawNow();
-  }
-
-  /** Mark what an explanation is about, in both views. */
-  markWhy() {
-    const { why } = this.view;
-    if (why?.run !== this.active) return;
-    for (const part of [why.rows, why.missing_rows]) {
-      for (const row of part.flights) this.marked.flights.add(row);
-      for (const node of part.nodes) this.marked.nodes.add(node);
-    }
-    const op = this.run.ops.id.indexOf(why.operation);
-    if (op >= 0) this.marked.ops.add(op);
   }
 
   goMarked(t) {
@@ -412,73 +390,14 @@ export class PlayerView extends Surroundings {
     port2.postMessage(null);
   }
 
-  /** Go to the moment of a verdict and mark the events that show it; again: unmark. */
-  jumpToVerdict(index) {
-    const verdict = this.run.verdicts[index];
-    if (this.marked.verdict === index) {
-      this.marked = noMarks();
-      this.invalidate();
-      return;
-    }
-    this.marked = noMarks(index);
-    for (const step of verdict.steps) this.mark(step);
-    for (const op of verdict.ops) {
-      this.marked.ops.add(op);
-      this.marked.nodes.add(this.run.ops.client[op]);
-    }
-    this.goTo(sinceOf(verdict) ?? this.t);
-    this.showMarked();
-  }
-
-  /** Let the diagram show all that is marked, not only the moment at which it ends. */
-  showMarked() {
-    const { flights, ops } = this.run;
-    const { marked } = this;
-    const begins = [...[...marked.flights].map((row) => flights.sent[row]), ...[...marked.ops].map((row) => ops.call[row])];
-    this.spacetime.reachBack(Math.min(this.t, ...begins), this.t);
-  }
-
-  mark(step) {
-    const { steps } = this.run;
-    const what = STEP_WHAT[steps.what[step]];
-    if (what === "deliver" || what === "drop") this.marked.flights.add(steps.ref[step]);
-    if (["invoke", "ok", "fail", "info"].includes(what)) this.marked.ops.add(steps.ref[step]);
-    if (steps.node[step] >= 0) this.marked.nodes.add(steps.node[step]);
-  }
-
   toggleGhosts() {
     this.ghosts = !this.ghosts;
     this.ghostButton.setAttribute("aria-pressed", String(this.ghosts));
     this.invalidate();
   }
 
-  key(event) {
-    const tag = event.target.tagName;
-    if (event.defaultPrevented || tag === "INPUT" || tag === "SELECT" || event.ctrlKey || event.metaKey || event.altKey) return;
-    const act = {
-      " ": tag === "BUTTON" ? null : () => this.toggle(),
-      k: () => this.toggle(),
-      n: () => this.guide.step(1),
-      p: () => this.guide.step(-1),
-      i: () => this.toggleInspect(),
-      f: () => this.toggleFullScreen(),
-      ArrowLeft: () => this.stepTo(-1, true),
-      ArrowRight: () => this.stepTo(1, true),
-      Home: () => this.goTo(this.stretch[0]),
-      End: () => this.goTo(this.stretch[1]),
-      Escape: () => { this.marked = noMarks(); this.invalidate(); },
-    }[event.key];
-    if (!act) return;
-    event.preventDefault();
-    act();
-  }
-
   /** How much time the diagram shows. */
   showSpan(span) {
     write(this.spanText, `${ms(span < 10 ? span : Math.round(span))} in view`);
   }
-}
-
-function noMarks(verdict = null) {
-  return { flights: new Set(), ops: new Set(), nodes: new Set(), verdict };
 }
