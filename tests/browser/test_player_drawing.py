@@ -388,7 +388,8 @@ def test_a_label_leaves_out_whole_attributes_where_it_has_no_room(
 def test_a_name_stands_in_its_icon_only_where_there_is_room(watch: Any) -> None:
     inside = watch().root.evaluate(
         """({ player: { stage } }) => {
-          stage.fitNames(["audit", "the auditor"].map((name) => ({ name, role: name, shape: "server" })));
+          const server = (name) => ({ name, role: name, shape: "server" });
+          stage.fitNames(["audit", "the auditor"].map(server));
           return stage.nameInside;
         }"""
     )
