@@ -139,7 +139,8 @@ REPLICATION = (
     Stop(
         in_flight("append_reply", src="s5", dst="s2", success=False),
         "Mismatch",
-        "s2 has replaced the crashed leader. s5 rejects its heartbeat, because it lacks index 2.",
+        "s2 has replaced the crashed leader. "
+        "s5 has no entry at index 2, so it rejects s2's heartbeat.",
         highlight=["s2", "s5", "append_reply", ("s2", 2)],
         given=[fault(Crash), arrives("append_entries", src="s2", dst="s5", prev_log_index=2)],
         unless=[holds("s5", "y=2")],
@@ -238,7 +239,7 @@ FIGURE8 = (
     Stop(
         _leads("s5", 4),
         "s5 wins",
-        "The last entry of s5 is from term 2, so it beat logs that end in term 1.",
+        "s5's log ends in term 2, so voters whose logs end in term 1 found it more up to date.",
         delay=5,
         highlight=["s2", "s3", "s5", ("s5", "y=2"), ("s2", "x=1"), ("s3", "x=1")],
         given=[_votes("s2", "s5", 4), _votes("s3", "s5", 4)],

@@ -106,7 +106,7 @@ LEASE = (
     Stop(
         in_flight("ok", src="b"),
         "One leader",
-        "b has taken over, after a stopped accepting writes.",
+        "The old leader had stopped accepting writes before b took over.",
         highlight=["a", "b", "c2", "ok"],
         given=[shows("a", state="lease expired")],
         unless=[sent("ok", src="a")],

@@ -59,7 +59,7 @@ PRICES = (
     Stop(
         loses("WAL", "kiwi=3"),
         "Flush",
-        "The memtable has become SSTable #1, and the WAL is no longer needed.",
+        "The memtable has become SSTable #1, so its records are no longer needed in the WAL.",
         delay=10,
         highlight=["s", "memtable", "WAL", *_FIRST_FILE],
     ),

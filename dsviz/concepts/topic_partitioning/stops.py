@@ -81,7 +81,7 @@ HOT_KEY = (
     Stop(
         _only_in_t1(_lag("t1", 3)),
         "One partition",
-        "Every record for ada goes to t1, faster than c1 can process them.",
+        "All of ada's records go to t1, and they arrive faster than c1 can process them.",
         delay=1,
         highlight=["p", "t1", "c1"],
     ),

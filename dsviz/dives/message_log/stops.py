@@ -64,7 +64,7 @@ G2 = guided(
     Stop(
         in_flight("fail", src="b2"),
         "Rejected",
-        "Only b2 is left in the ISR. That is below min.insync.replicas, so it rejects new orders.",
+        "The ISR has only b2, which is fewer than min.insync.replicas, so b2 rejects new orders.",
         highlight=["b2", *PRODUCERS, "fail", ("ctl", "ISR")],
         given=[shows("ctl", in_sync="b2")],
     ),
@@ -81,8 +81,8 @@ G3 = guided(
     Stop(
         fault(Partition),
         "Cut off",
-        "The leader b2 is cut off with p1. It appends p1's orders, but cannot acknowledge them, "
-        "because no follower can fetch them.",
+        "The leader b2 and p1 are cut off from the others. b2 appends p1's orders, but cannot "
+        "acknowledge them, because no follower can fetch them.",
         delay=600,
         highlight=["b2", "p1", ("b2", "p1-143")],
     ),
@@ -147,7 +147,7 @@ G4 = guided(
     Stop(
         in_flight("stale", dst="c1"),
         "Fenced",
-        "Both know of generation 2, so db has refused the order, and coord rejects the commit.",
+        "db and coord know about generation 2, so they reject c1's order and its commit.",
         highlight=["c1", "coord", "db", "stale", ("coord", "2")],
     ),
 )

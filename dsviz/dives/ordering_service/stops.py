@@ -106,7 +106,7 @@ G4 = guided(
     Stop(
         answered("buyers", value="o134"),
         "Page down",
-        "The sales page is down, but d1 and d2 keep selling, because they read only the store.",
+        "The sales page is down, but d1 and d2 keep selling, because they read from the store.",
         highlight=["page", "buyers", "store", *DESKS],
         given=[fault(Crash)],
         unless=[shows("page", sold=0)],

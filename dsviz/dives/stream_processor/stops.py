@@ -27,7 +27,7 @@ G1 = guided(
     Stop(
         in_flight("payment", epoch=2),
         "Replay",
-        "The output topic has aborted the open transactions. The sources resend those payments.",
+        "The output topic has aborted the open transactions. The sources resend their payments.",
         highlight=["out", "w1", "w2", *SOURCES, "payment", ("out", "✗")],
         given=[holds("out", "✗")],
     ),
@@ -126,7 +126,8 @@ G4 = guided(
     Stop(
         in_flight("begin", checkpoint=34),
         "Restore",
-        "ctl is back. The torn file fails its checksum, so it restores the job from checkpoint 34.",
+        "ctl is back. "
+        "The torn file fails its checksum, so ctl restores the job from checkpoint 34.",
         highlight=["ctl", "w1", "w2", *SOURCES, "begin", "replay"],
     ),
     Stop(
@@ -167,7 +168,7 @@ G5 = guided(
         arrives("results", counts=bool),
         "Results lost",
         "The link is back, but too late for checkpoints 42 to 44. The bank has read newer results, "
-        "and 75 payments will never get one.",
+        "and will never get those of 75 payments.",
         delay=1,
         highlight=["bank", "ctl", "out", _FIRST_ABORT],
         given=[arrives("noted", lost=lambda lost: len(lost) == 6)],
