@@ -158,7 +158,7 @@ G5 = guided(
     Stop(
         fault(Partition),
         "Cut off",
-        "b1 and ub are cut off from the others. b1 trusts its lease, and answers ub's reads itself.",
+        "b1 and ub are cut off from the others. b1 trusts its lease, and answers ub's reads.",
         delay=300.8,
         highlight=["b1", "ub", "ok"],
     ),
