@@ -48,6 +48,18 @@ export function placesAround(point, half, gaps, { width, height }) {
   }));
 }
 
+/** The free place for a box that is nearest to a point, searching the whole area. Null if it is full. */
+export function nearestFree(point, half, taken, area) {
+  let [best, least] = [null, Infinity];
+  for (let y = half.y + 2; y < area.height; y += 8) {
+    for (let x = half.x + 2; x < area.width; x += 8) {
+      const distance = Math.hypot(x - point.x, y - point.y);
+      if (distance < least && isFree({ x, y, half }, taken, area)) [best, least] = [{ x, y, half }, distance];
+    }
+  }
+  return best;
+}
+
 /** The corners of the smallest convex polygon around some points (Andrew's monotone chain). */
 export function convexHull(points) {
   const sorted = [...points].sort((a, b) => a.x - b.x || a.y - b.y);

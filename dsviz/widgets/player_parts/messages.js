@@ -2,7 +2,7 @@
 
 import { ruler, textWidth } from "./canvas.js";
 import { Echoes, stopOf } from "./echoes.js";
-import { isFree, placesAround, tracePath } from "./geometry.js";
+import { isFree, nearestFree, placesAround, tracePath } from "./geometry.js";
 import { FONT, clamp } from "./helpers.js";
 import { drawBadge, shapePath } from "./icons.js";
 import { DIMMED } from "./nodes.js";
@@ -82,7 +82,7 @@ export class MessagePainter {
     for (const label of this.labels.values()) this.drawPill(label);
   }
 
-  /** A free place beside the tip, or else further along the link. A moving label keeps its `choice` while it can, so that it does not flicker. */
+  /** A free place beside the tip, along the link, or else anywhere. A moving label keeps its `choice` while it can, so that it does not flicker. */
   placeLabel({ row, src, dst, progress, place }, taken, choice = 0) {
     const { stage } = this;
     const half = { x: this.width(row) / 2 + 1, y: PILL_HEIGHT / 2 + 1 };
@@ -93,7 +93,8 @@ export class MessagePainter {
       ...placesAround(place, half, [42, 64, 88, 112], stage),
     ];
     const found = [choice, ...places.keys()].find((i) => isFree(places[i], taken, stage));
-    return found === undefined ? null : { ...places[found], choice: found };
+    if (found !== undefined) return { ...places[found], choice: found };
+    return stage.player.playing ? null : nearestFree(place, half, taken, stage); // too slow for every frame
   }
 
   /** How wide the label of a message is. */
