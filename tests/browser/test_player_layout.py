@@ -76,7 +76,7 @@ def test_the_audit_can_fail(audit):
     payload = next(iter(players_of("00-start-here.ipynb").values()))
     payload["view"]["height"] = 900
     for node in payload["runs"][0]["nodes"]:
-        node.update(x=0.5, y=0.5)
+        node.update(x=0.5, y=0.5, role=node["name"], shape="server")
     found = "\n".join(audit(payload, "laptop"))
     assert "px tall" in found
     assert "overlaps" in found
