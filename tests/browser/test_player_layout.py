@@ -75,8 +75,9 @@ def test_every_player_fits_and_can_be_read(audit, notebook):
 def test_the_audit_can_fail(audit):
     payload = next(iter(players_of("00-start-here.ipynb").values()))
     payload["view"]["height"] = 900
+    del payload["runs"][0]["views"]
     for node in payload["runs"][0]["nodes"]:
-        node.update(x=0.5, y=0.5, role=node["name"], shape="server")
+        node.update(x=0.5, y=0.5, name=node["name"][0])
     found = "\n".join(audit(payload, "laptop"))
     assert "px tall" in found
     assert "overlaps" in found

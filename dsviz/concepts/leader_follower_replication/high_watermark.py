@@ -34,6 +34,7 @@ class Broker(Node):
     def on_start(self) -> None:
         self.leads = False
         self.epoch = 0
+        self.agreed = True  # it has not asked yet
         self.records = [tuple(r) for r in self.disk.read("records", default=[])]  # (epoch, value)
         self.high_watermark = self.disk.read("high watermark", default=0)
         self.waiting: list[tuple[int, Message]] = []  # acknowledge when the watermark is there
@@ -84,6 +85,8 @@ class Broker(Node):
         self.reply(msg, "agree", offset=shorter if common is None else common)
 
     def on_agree(self, msg: Message) -> None:
+        if self.agreed:  # a late answer would cut what has been fetched since
+            return
         self.cut(msg.offset)
         self.agreed = True
 

@@ -111,9 +111,14 @@ def test_torn_commits_torn_logs_late_polls_and_reused_versions_do_no_harm(system
 
 @pytest.mark.parametrize(
     ("system", "seed"),
-    [("failover", 432), ("high_watermark", 369), ("leader_follower_replication", 751)],
+    [
+        ("failover", 432),
+        ("high_watermark", 369),
+        ("high_watermark", 516),
+        ("leader_follower_replication", 751),
+    ],
 )
-def test_a_late_first_start_a_late_follower_and_a_gap_in_the_log_do_no_harm(system, seed):
+def test_late_starts_late_answers_and_a_gap_in_the_log_do_no_harm(system, seed):
     [target] = targets(system, "correct")
     assert aimed_at(target, [seed]) is None
 
