@@ -41,6 +41,7 @@ _HOME = {
     "views": "dsviz",
     "linearizable": "dsviz.check.linearizability",
     "check": "dsviz.lesson",
+    "open_lab": "dsviz.lesson",
     "source": "dsviz.lesson",
     "exhaust": "dsviz.check.exhaustive.exhaust",
     "hunt": "dsviz.check.random_search.explore",

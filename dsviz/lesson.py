@@ -30,6 +30,7 @@ __all__ = [
     "interview_round",
     "keep",
     "missions",
+    "open_lab",
     "phase_diagram",
     "predict",
     "quiz",
@@ -45,12 +46,31 @@ _notebook = Notebook.watched()
 
 def check(*args: Any, **named: Any) -> Any:
     """Judge a lab's classes in this kernel, for practice; see `dsviz.grading.practice.check`."""
+    from dsviz._lab_notebook._check import check_stepwise, stepwise_lab_of
     from dsviz.grading.practice import check as practise
     from dsviz.widgets.player import Player
 
-    # A frontend that keeps no history, as the one that compares outputs, tells of no cells.
-    cells = (_notebook.cells() or None) if _notebook else None
+    cells = _cells()
+    if _notebook and named.keys() <= {"lab", "step"}:
+        lab = stepwise_lab_of(named.get("lab"), args, cells)
+        if lab is not None:
+            return check_stepwise(lab, args, named.get("step"), cells)
     return practise(*args, **{"play": Player, "cells": cells, **named})
+
+
+def _cells() -> list[dict[str, Any]] | None:
+    # A frontend that keeps no history, as the one that compares outputs, tells of no cells.
+    return (_notebook.cells() or None) if _notebook else None
+
+
+def open_lab(slug: str) -> Any:
+    """Return the pictures of a stepwise lab: `demo`, `break_it`, `finish` and `playground`.
+
+    Raises DsvizError if there is no such lab.
+    """
+    from dsviz._lab_notebook._pictures import LabPictures
+
+    return LabPictures(slug, _cells)
 
 
 def quiz(lesson: str) -> Any:

@@ -18,6 +18,9 @@ from typing import Any
 MODULES = {
     "check.ahead": "check.linearizability_search.ahead",
     "check.chaos": "check.random_search.chaos",
+    "concepts.consensus.lab_invariants": "concepts.consensus.lab._invariants",
+    "concepts.idempotence.lab.hints": "concepts.idempotence.lab._hints",
+    "concepts.idempotence.lab.invariants": "concepts.idempotence.lab._invariants",
     "check.counterexample": "check.exhaustive.counterexample",
     "check.edn": "check.histories.edn",
     "check.events": "check.histories.events",
@@ -173,10 +176,10 @@ NAMES = {
     "concepts.database_sharding.lab.Moves": "withdrawn.database_sharding",
     "concepts.database_sharding.lab.of_keys": "withdrawn.database_sharding",
     "concepts.failover.lab.epochs_only_rise": "withdrawn.failover",
-    "concepts.idempotence.lab.hints.OLD": "withdrawn.idempotence",
-    "concepts.idempotence.lab.hints.born_again": "withdrawn.idempotence",
-    "concepts.idempotence.lab.hints.too_early": "withdrawn.idempotence",
-    "concepts.idempotence.lab.hints.too_old": "withdrawn.idempotence",
+    "concepts.idempotence.lab._hints.OLD": "withdrawn.idempotence",
+    "concepts.idempotence.lab._hints.born_again": "withdrawn.idempotence",
+    "concepts.idempotence.lab._hints.too_early": "withdrawn.idempotence",
+    "concepts.idempotence.lab._hints.too_old": "withdrawn.idempotence",
     "concepts.immutability.lab.LOOK": "withdrawn.immutability",
     "concepts.immutability.lab.each_version_has_one_successor": "withdrawn.immutability",
     "concepts.immutability.lab.kept_as_long_as_needed": "withdrawn.immutability",
@@ -208,6 +211,8 @@ NAMES = {
     "engines.kafka.install.command": "engines.kafka.jars",
     "commands.hunt.quorum_store": "concepts.quorum.hunts",
 }  # fmt: skip
+#: The files that a lab's `lab.py` was split into. Its names are still found in the package.
+_LAB_FILES = ("_cluster", "_properties", "_invariants", "_situations", "_hints", "_version1")
 
 
 class Finder(MetaPathFinder):
@@ -252,6 +257,11 @@ def moved_from(module: str) -> Callable[[str], Any]:
 
     def find(name: str) -> Any:
         home = NAMES.get(f"{module.partition('.')[2]}.{name}")
+        if home is None and module.endswith(".lab") and not name.startswith("_"):
+            for part in _LAB_FILES:
+                file = sys.modules.get(f"{module}.{part}")
+                if file is not None and name in vars(file):
+                    return vars(file)[name]
         if home is None:
             raise AttributeError(f"module {module!r} has no attribute {name!r}")
         return getattr(import_module(f"dsviz.{home}"), name)

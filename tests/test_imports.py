@@ -18,11 +18,12 @@ ROOT = Path(__file__).resolve().parent.parent
 # What each part may import, besides its own part. The ground floor lies under everything else.
 GROUND = {
     "columns", "errors", "history", "message", "old_names", "texts", "trace", "transcript", "laws",
-    "views", "_records", "narration",
+    "views", "_records", "narration", "_steps",
 }  # fmt: skip
 MAY_IMPORT = {
     "errors": set(),
     "views": set(),
+    "_steps": {"errors"},
     "_records": {"trace"},
     "narration": {"_records", "errors", "trace"},
     "answers": {"answer_file", "options"},
@@ -57,7 +58,7 @@ MAY_IMPORT = {
 # The roof: what people call. It may use the whole house.
 ROOF = {
     "__init__", "__main__", "authoring", "classroom", "commands", "lesson", "slides",
-    "student_package", "trust", "web", "withdrawn",
+    "student_package", "trust", "web", "withdrawn", "_lab_notebook",
 }  # fmt: skip
 
 # The one place each where a lower part reaches up, and why.
@@ -76,7 +77,7 @@ EXCEPTIONS: dict[tuple[str, str], str] = {
 
 # Drawing and notebooks only: a simulation must run, be judged and be graded without them.
 HEAVY = {"IPython", "anywidget", "ipywidgets", "matplotlib", "networkx", "numpy"}
-MAY_DRAW = {"draw", "widgets", "lesson", "authoring", "web"}
+MAY_DRAW = {"draw", "widgets", "lesson", "authoring", "web", "_lab_notebook"}
 READS_MAGICS = ("dsviz.grading.magics", "IPython")  # for a cell that is no Python, if there is one
 
 

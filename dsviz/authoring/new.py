@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from importlib import invalidate_caches
 from pathlib import Path
 from string import Template
+from typing import Any
 
 import nbformat
 
@@ -98,7 +99,7 @@ def _listed(numbers: Sequence[str]) -> str:
     return f"{', '.join(most)} and {last}" if most else last
 
 
-def _notebook(text: str, own: dict[str, str]) -> nbformat.NotebookNode:
+def _notebook(text: str, own: dict[str, Any]) -> nbformat.NotebookNode:
     """Make a notebook of text in which ``%% kind id option`` begins a cell."""
     made = nbformat.v4.new_notebook()
     made.metadata["dsviz"] = own
@@ -107,10 +108,10 @@ def _notebook(text: str, own: dict[str, str]) -> nbformat.NotebookNode:
         kind, id, *options = head.split()
         cell = getattr(nbformat.v4, f"new_{kind}_cell")(source.strip("\n"))
         cell["id"] = id
-        if options and options[0] in (HIDE_INPUT, NOT_COMPARED_TAG):
-            cell.metadata["tags"] = options
-        elif options:
-            cell.metadata["nbgrader"] = _nbgrader(id, *options)
+        if tags := [one for one in options if one in (HIDE_INPUT, NOT_COMPARED_TAG)]:
+            cell.metadata["tags"] = tags
+        if others := [one for one in options if one not in tags]:
+            cell.metadata["nbgrader"] = _nbgrader(id, *others)
         made.cells.append(cell)
     return made
 

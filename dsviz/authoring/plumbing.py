@@ -13,10 +13,12 @@ WIDGETS = frozenset({"predict", "quiz", "interview", "concept_map", "glossary", 
 
 def is_plumbing(cell: Any) -> bool:
     """Return whether a reader loses nothing by not seeing the code of this cell."""
-    if cell.cell_type != "code" or "nbgrader" in cell.metadata:
+    if cell.cell_type != "code":
         return False
     if HIDE_INPUT in cell.metadata.get("tags", ()):
         return True
+    if "nbgrader" in cell.metadata:
+        return False
     body = statements(cell.source)
     if not body or defines_code(cell.source):
         return False

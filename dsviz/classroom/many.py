@@ -32,6 +32,7 @@ from dsviz.classroom.spreadsheet import as_text
 from dsviz.classroom.students import NoNotebook, handed_in, notebook_at, plain_name
 from dsviz.classroom.work import Task, graded, not_graded
 from dsviz.errors import DsvizError
+from dsviz.grading._lab_versions import version_of
 from dsviz.grading.lab import Mark, Result, all_labs
 from dsviz.grading.sandbox import cpu
 from dsviz.grading.submission import parsed
@@ -62,8 +63,8 @@ def task_of(student: str, path: Path, root: Path, secret: str | None) -> tuple[T
         lab = "" if none else _lab_by_name(named)
         return _refused(student, file, lab, said), _key(content, student, said)
     seeds = variant(submission.lab, secret, student).hidden_seeds if secret else None
-    slug = submission.lab.slug
-    task = Task(student, file, slug, submission.cells, submission.notes, seeds, submission.written)
+    slug, written, version = submission.lab.slug, submission.written, version_of(submission.lab)
+    task = Task(student, file, slug, submission.cells, submission.notes, seeds, written, version)
     return task, _key(content, slug, student, __version__, secret or "", "with evidence")
 
 

@@ -12,6 +12,7 @@ from typing import Any
 from dsviz.classroom.evidence import evidence
 from dsviz.classroom.feedback import page
 from dsviz.errors import DsvizError
+from dsviz.grading._lab_versions import in_version
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Result, lab_named
 from dsviz.grading.sandbox.nursery import InfrastructureError
@@ -30,10 +31,12 @@ class Task:
     notes: tuple[str, ...]
     seeds: tuple[int, ...] | None = None
     written: Written = field(default_factory=Written)
+    version: int | None = None  # of the lab
 
     def submission(self) -> Submission:
         """Return what the judge gets."""
         lab = lab_named(self.lab)
+        lab = in_version(lab, self.version) if self.version else lab
         if self.seeds is not None:
             lab = dataclasses.replace(lab, hidden_seeds=self.seeds)
         return Submission(lab, dict(self.cells), self.notes, written=self.written)

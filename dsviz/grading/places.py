@@ -6,14 +6,12 @@ from collections.abc import Iterator
 from pathlib import Path
 from types import ModuleType
 
-from dsviz import concepts, dives
+from dsviz import _steps, concepts, dives
 
 
 def folder_of(slug: str) -> Path:
     """Return the package of ``18-write-ahead-log`` or ``B-replicated-database``."""
-    group, _, name = slug.partition("-")
-    home = concepts if group.isdigit() else dives
-    return Path(str(home.__file__)).parent / name.replace("-", "_")
+    return _steps.folder_of(slug)
 
 
 def lab_module(folder: Path) -> ModuleType | None:

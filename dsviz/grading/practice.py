@@ -11,12 +11,13 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from dsviz.errors import DsvizError, listed
-from dsviz.grading.feedback import Reporter
+from dsviz.grading._lab_versions import class_names, for_classes
+from dsviz.grading.feedback import Diagnose, Reporter
 from dsviz.grading.grade import mark_answers
 from dsviz.grading.lab import Check, Lab, Mark, all_labs, lab_named, table
 from dsviz.grading.rehearsal import objection
 from dsviz.grading.run import Runs, run_check
-from dsviz.grading.submission import submitted
+from dsviz.grading.submission import source_of, submitted
 from dsviz.sim._watchdog import StuckHandlerError
 from dsviz.sim.node import Node
 
@@ -40,7 +41,7 @@ def check(
     `cells` are those of the notebook: what holds is then tried as the judge will have it.
     """
     try:
-        chosen = _lab(lab, work)
+        chosen = _lab(lab, work, cells)
         marks = _marks(chosen, work, step, cells)
         refused = _refused(chosen, work, step, marks, cells)
     except DsvizError as error:
@@ -90,12 +91,18 @@ def _say(text: str, passed: bool) -> None:
     print(text)
 
 
-def _lab(slug: str | None, work: tuple[Any, ...]) -> Lab:
-    """Return the lab meant: named, or the only one that asks for these classes."""
+def _lab(slug: str | None, work: tuple[Any, ...], cells: Sequence[Mapping[str, Any]] | None) -> Lab:
+    """Return the lab meant, in their version: named, or the only one that asks for the classes."""
+    classes = [item for item in work if isinstance(item, type)]
+    known = {base.__name__ for cls in classes for base in cls.__mro__}
+    known = known or {name for cell in cells or () for name in class_names(source_of(dict(cell)))}
     if slug is not None:
-        return lab_named(slug)
-    names = {item.__name__ for item in work if isinstance(item, type)}
-    fitting = [lab for lab in all_labs().values() if names and names <= set(lab.classes)]
+        return for_classes(lab_named(slug), known)
+    names = {cls.__name__ for cls in classes}
+    labs = (for_classes(lab, known) for lab in all_labs().values())
+    fitting = [lab for lab in labs if names and names <= set(lab.classes)]
+    # Only notebooks of version 1 leave the lab out, and newer labs may use the same names.
+    fitting = [lab for lab in fitting if lab._guide is None] or fitting
     if len(fitting) != 1:
         raise DsvizError(
             f"could not tell which lab to check; name it, as in lab={next(iter(all_labs()))!r}"
@@ -104,7 +111,11 @@ def _lab(slug: str | None, work: tuple[Any, ...]) -> Lab:
 
 
 def _marks(
-    lab: Lab, work: tuple[Any, ...], step: str | None, cells: Sequence[Mapping[str, Any]] | None
+    lab: Lab,
+    work: tuple[Any, ...],
+    step: str | None,
+    cells: Sequence[Mapping[str, Any]] | None,
+    diagnose: Diagnose | None = None,
 ) -> list[Mark]:
     classes = {c.__name__: c for c in work if isinstance(c, type) and issubclass(c, Node)}
     answers = [item for item in work if isinstance(item, dict)]
@@ -114,7 +125,9 @@ def _marks(
     runs = Runs()
     author = Reporter.of(classes)
     if cells is not None and classes:
-        author = Reporter(submitted({"cells": [dict(cell) for cell in cells]}, lab).code())
+        author = Reporter(
+            submitted({"cells": [dict(cell) for cell in cells]}, lab).code(), diagnose
+        )
     checks = _chosen(lab, step) if classes else []
     marks = [_mark(lab, one, classes, runs, author) for one in checks]
     for given in answers:

@@ -26,6 +26,7 @@ from traitlets.config import Config
 
 from dsviz import shipped
 from dsviz.errors import DsvizError
+from dsviz.grading import _recording
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Lab, all_labs
 
@@ -142,9 +143,11 @@ def masters() -> Iterator[tuple[Lab, Path]]:
 
 
 def pack() -> None:
-    """Pack into the package what the judge needs of the solutions."""
+    """Pack into the package what the judge needs of the solutions, and record their runs."""
     for lab, path in masters():
         packed.write(packed.place(lab.slug), packed.cells_of(lab, path))
+        if lab._guide is not None:
+            _recording.place(lab).write_text(_recording.recording(lab), encoding="utf-8")
 
 
 def main() -> int:

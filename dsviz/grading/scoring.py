@@ -33,11 +33,11 @@ def _with_steps(
     """Raise the points for code to what its finished steps are worth, which is at most `most`."""
     steps = list(dict.fromkeys(check.step for check in lab.checks if check.step))
     earned = sum(mark.points for mark in marks)
-    if earned >= _worth(len(steps), len(steps), most):
+    if earned >= _worth(lab, len(steps), len(steps), most):
         return marks, []
     checks = ([check for check in lab.checks if check.step == step] for step in steps)
     finished = [own[0].step for own in checks if all(run(check).holds for check in own)]
-    worth = _worth(len(finished), len(steps), most)
+    worth = _worth(lab, len(finished), len(steps), most)
     if worth <= earned:
         return marks, []
     count = f"{len(finished)} of {len(steps)}: {', '.join(map(str, finished))}"
@@ -45,8 +45,10 @@ def _with_steps(
     return _adjusted(marks, worth - earned), [note]
 
 
-def _worth(finished: int, steps: int, most: int) -> int:
-    """Each step is worth a point. If the lab has few steps, each is worth more."""
+def _worth(lab: Lab, finished: int, steps: int, most: int) -> int:
+    """Small steps share the credit. A large one is worth a point, or more if there are few."""
+    if lab._guide is not None:
+        return -(-most * finished // steps)
     return min(most, finished * max(1, most // (steps + 1)))
 
 

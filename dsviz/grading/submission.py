@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from dsviz.errors import DsvizError
+from dsviz.grading._lab_versions import class_names, for_classes, in_version
 from dsviz.grading.arithmetic import worked_out
 from dsviz.grading.gathered import Cell, gathered
 from dsviz.grading.lab import Lab, Questions, all_labs, lab_named
@@ -83,6 +84,7 @@ def parsed(content: bytes, path: Path) -> Submission:
 
 def submitted(notebook: dict[str, Any], lab: Lab) -> Submission:
     """Read a notebook of a lab from its data, as `notebook_of` returns it."""
+    lab = _in_its_version(notebook, lab)
     cells, notes = _code_cells(notebook, lab)
     named = {cell.grade_id for cell in cells}
     for name in dict.fromkeys(lab.classes.values()):
@@ -107,6 +109,15 @@ def submitted(notebook: dict[str, Any], lab: Lab) -> Submission:
     return Submission(
         lab, answers, tuple(notes), found.absent, found.undefined, written, found._left_out
     )
+
+
+def _in_its_version(notebook: dict[str, Any], lab: Lab) -> Lab:
+    """Return the lab in the version that a notebook records, or else that its classes show."""
+    version = _dict(_dict(notebook.get("metadata")).get("dsviz")).get("version")
+    if version is not None:
+        lab = in_version(lab, version)
+    code = (source_of(cell) for cell in notebook["cells"] if cell.get("cell_type") == "code")
+    return for_classes(lab, {name for source in code for name in class_names(source)})
 
 
 def _code_cells(notebook: dict[str, Any], lab: Lab) -> tuple[list[Cell], list[str]]:

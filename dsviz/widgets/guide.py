@@ -27,13 +27,14 @@ class Stop(NamedTuple):
 class Guide:
     """Stops that were written for one run: this scenario, with these faults and this seed.
 
-    `run` returns the trace of that run, for a caller that has it at hand.
+    `run` returns the trace of that run, for a caller that has it at hand. A recorded run is given
+    in place of its scenario.
     """
 
     def __init__(
         self,
         stops: Iterable[Any],
-        scenario: Scenario,
+        scenario: Scenario | Trace,
         faults: Iterable[Fault],
         seed: int,
         run: Callable[[], Trace] | None = None,
@@ -43,14 +44,18 @@ class Guide:
         timed = [_checked(stop, scenario.duration) for stop in stops if stop not in tied]
         self._highlights: dict[Stop, dict[str, list[Any]]] = {}
         if tied:
-            trace = run() if run else scenario.run(seed, faults, views=True)
+            if isinstance(scenario, Trace):
+                trace = scenario
+            else:
+                trace = run() if run else scenario.run(seed, faults, views=True)
             for at, stop in narration._locate(tied, trace):
                 if (found := _highlighted(stop, trace, at)) is not None:
                     located = _checked((at, stop.name, stop.text), scenario.duration)
                     self._highlights[located] = found
         self.stops = sorted([*timed, *self._highlights])
         self._untrue = len(stops) - len(self.stops)
-        self._scenario, self._faults, self._seed = scenario, Counter(faults), seed
+        self._scenario = None if isinstance(scenario, Trace) else scenario
+        self._faults, self._seed = Counter(faults), seed
 
     def _shown(self, stop: Stop) -> dict[str, Any]:
         """Return a stop as the player takes it."""

@@ -86,18 +86,8 @@ class Player(Screen):
                 *(opened[k] for k in ("script", "seed", "futures", "shown", "beside"))
             )
         self._guide = Guide(stops, scenario, script, seed, lambda: runs.of(script, seed).trace)
-        if at is None and self._guide.stops:
-            at = self._guide.stops[0].at
         look = {"at": at, "speed": speed, "height": height, "lanes": lanes}
-        look |= {"heartbeats": True} if heartbeats else {}
-        if zoom is not None:
-            stretch = _a_stretch(zoom)
-            if stretch is None or stretch[0] >= scenario.duration:
-                raise DsvizError(
-                    f"zoom={zoom!r} must be two times, (from, to), within the "
-                    f"{scenario.duration:,g} ms of the run"
-                )
-            look["zoom"] = stretch
+        look |= _opening(self._guide, scenario.duration, at, heartbeats, zoom)
         self._prepare(branches, title or scenario.name, list(scenario.nodes), look)
         self._rerun()
         self._open()
@@ -115,11 +105,16 @@ class Player(Screen):
         speed: float | None = None,
         height: int | None = None,
         lanes: Iterable[str] = (),
+        stops: Iterable[Stop | tuple[float, str, str]] = (),
+        heartbeats: bool = False,
+        zoom: tuple[float, float] | None = None,
     ) -> Player:
         """Return a player of a trace alone: it plays, but faults cannot be injected."""
         player = cls.__new__(cls)
         player._scenario = player._checks = player._runs = None
+        player._guide = Guide(stops, trace, (), trace.seed)
         look = {"at": at, "speed": speed, "height": height, "lanes": lanes}
+        look |= _opening(player._guide, trace.duration, at, heartbeats, zoom)
         branches = Branches((), trace.seed)
         player._prepare(branches, title or trace.name, list(trace.nodes), look)
         known = list(verdicts)
@@ -420,6 +415,22 @@ class Player(Screen):
         if verb in ("inject", "remove", "move", "what if"):
             self._turn_to(content.get("looking"), content.get("revision"))
         verbs[verb]()
+
+
+def _opening(
+    guide: Guide, duration: float, at: float | None, heartbeats: bool, zoom: Any
+) -> dict[str, Any]:
+    """Return the settings that a player opens with."""
+    look: dict[str, Any] = {"at": guide.stops[0].at} if at is None and guide.stops else {}
+    look |= {"heartbeats": True} if heartbeats else {}
+    if zoom is not None:
+        look["zoom"] = _a_stretch(zoom)
+        if look["zoom"] is None or look["zoom"][0] >= duration:
+            raise DsvizError(
+                f"zoom={zoom!r} must be two times, (from, to), within the {duration:,g} ms of the "
+                "run"
+            )
+    return look
 
 
 def _a_dict(value: Any) -> dict[str, Any]:

@@ -45,6 +45,7 @@ class Screen(anywidget.AnyWidget):
     _first: Future
     _second: Future | None
     _guide: Guide | None = None
+    _has_still = True  # drawing it takes longer than checking a step of a lab
 
     def _prepare(
         self, branches: Branches, title: str, nodes: Sequence[str], look: dict[str, Any]
@@ -207,7 +208,8 @@ class Screen(anywidget.AnyWidget):
         data, metadata = bundle
         data["text/plain"] = repr(self)
         stops = self._stops(self._branches.now.shown)
-        strip = _still(self.trace, self.verdicts, stops, self._settings.get("zoom"))
+        zoom = self._settings.get("zoom")
+        strip = _still(self.trace, self.verdicts, stops, zoom) if self._has_still else None
         if strip:
             data["image/png"] = strip
             metadata = {**metadata, **about_strip(strip)}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dsviz.concepts.idempotence.lab.hints import Story
+from dsviz.concepts.idempotence.lab._hints import Story
 from dsviz.trace import Event
 
 OLD = 600.0

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict
+from dsviz.grading._lab_versions import version_of
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Case, Cause, Failure, Lab
 from dsviz.old_names import moved_from
@@ -57,6 +58,7 @@ class FailingRun(NamedTuple):
     seeds: tuple[tuple[int, ...], tuple[int, ...]]  # visible, hidden
     code: Mapping[str, str]
     step: str | None = None  # a step may have the same name as a graded check
+    version: int | None = None  # of the lab
 
 
 def explain(lab: Lab, case: Case, trace: Trace, verdict: Verdict) -> str:
@@ -91,6 +93,7 @@ def cause_in_another_process(code: Mapping[str, str], failure: Failure) -> Cause
         seeds=(lab.visible_seeds, lab.hidden_seeds),
         code=dict(code),
         step=check.step,
+        version=version_of(lab),
     )
     try:
         asked = pickle.dumps(question)

@@ -39,7 +39,8 @@ def told(name: str, advice: str, tell: Callable[[Story], str | None]) -> Hint:
 def story(trace: Trace, verdict: Verdict) -> Story:
     """Return what happened to the purchases that these operations show."""
     amount = next(op.value for op in trace.history() if op.id == verdict.operations[0])
-    came = {kind: trace.select("deliver", kind=kind) for kind in ("pay", "charge", "ok", "other")}
+    kinds = ("pay", "charge", "ok", "conflict")
+    came = {kind: trace.select("deliver", kind=kind) for kind in kinds}
     pays = [event for event in came["pay"] if event.data.amount == amount]
     keys, ids = {event.data.key for event in pays}, {event.data.id for event in pays}
     reused = any(one.data.key in keys and one.data.amount != amount for one in came["pay"])
@@ -49,9 +50,9 @@ def story(trace: Trace, verdict: Verdict) -> Story:
         pays,
         {one.data.key: one for one in reversed(came["charge"]) if one.data.amount == amount},
         [one for one in trace.select("deliver", kind="write")
-         if one.data.id in written and one.data.book == amount],
+         if one.data.id in written and one.data.ledger_entry == amount],
         [] if reused else [one for one in came["ok"] if one.data.re in ids],
-        [one for one in came["other"] if one.data.request in ids],
+        [one for one in came["conflict"] if one.data.request in ids],
         {event.cause for event in trace.select(("deliver", "drop"))},
     )  # fmt: skip
 

@@ -1,0 +1,1 @@
+"""What the notebook of a stepwise lab shows: results of checks, help, and pictures."""

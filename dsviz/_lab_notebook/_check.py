@@ -1,0 +1,135 @@
+"""Runs a check of a stepwise lab, and shows its result above a player of the learner's run."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+from IPython.display import display
+
+from dsviz._lab_notebook._wording import not_ready, step_outcome, total_outcome, unfinished
+from dsviz._steps import Step, progress_key
+from dsviz.answers import keep
+from dsviz.errors import DsvizError
+from dsviz.grading import practice
+from dsviz.grading._program import without_markers
+from dsviz.grading._recording import guide_of
+from dsviz.grading._step_classes import Cells, defining_cells, relink
+from dsviz.grading.feedback import Reporter
+from dsviz.grading.kit import packed
+from dsviz.grading.lab import Case, Check, Failure, Lab, Mark
+from dsviz.grading.submission import submitted
+from dsviz.sim.node import Node
+from dsviz.widgets.kit._check_result import CheckResult, Help, Outcome
+from dsviz.widgets.player import Player
+
+NO_CAUSE = (
+    "No single method explains this failure. Either two methods are involved, or your design "
+    "differs too much from the solution's for them to be compared."
+)
+
+_helps: dict[tuple[str, str], Help] = {}  # hints stay open when a check is run again
+
+
+def stepwise_lab_of(slug: str | None, work: tuple[Any, ...], cells: Cells | None) -> Lab | None:
+    """Return the lab that a call of `check` means, if that is a stepwise one."""
+    try:
+        lab = practice._lab(slug, work, cells)
+    except DsvizError:  # the plain check explains it
+        return None
+    return lab if lab._guide is not None else None
+
+
+def node_classes(lab: Lab, work: tuple[Any, ...]) -> dict[str, type[Node]]:
+    """Return the learner's classes by name, each with the latest version of the earlier steps."""
+    classes = {c.__name__: c for c in work if isinstance(c, type) and issubclass(c, Node)}
+    relink(lab, classes.values())
+    return classes
+
+
+def code_in(lab: Lab, cells: Cells | None, classes: dict[str, type[Node]]) -> dict[str, str]:
+    """Return the learner's cells as the grader would run them."""
+    found = cells or defining_cells(classes.values())
+    return submitted({"cells": [dict(cell) for cell in found]}, lab).code()
+
+
+def player_of(case: Case, check: Check | None = None, at: float | None = None) -> Player:
+    """Return a player of one run of a check. A counterexample brings its own properties."""
+    scenario = replace(case.scenario, checks=check.properties) if check else case.scenario
+    player = Player(scenario, seed=case.seed, title=f"Your code: {case.name}", at=at)
+    player._has_still = False
+    return player
+
+
+def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cells | None) -> Any:
+    """Display the result of a step's check, or of the graded ones, and return the player."""
+    classes = node_classes(lab, work)
+    failures: list[Failure] = []
+    current, marks, player = None, list[Mark](), None
+    try:
+        current = guide_of(lab).step(step) if step is not None else None
+        outcome = not_ready(lab, current, classes, cells or ())
+        if outcome is None:
+            # Finding the cause takes seconds, so it waits until the learner asks.
+            known = cells or defining_cells(classes.values())
+            marks = practice._marks(lab, work, step, known, failures.append)
+            outcome = _outcome(lab, work, current, marks, cells)
+            player = _player(lab, step, classes, marks)
+    except DsvizError as error:
+        outcome = unfinished(current, f"{error}.")
+    if current is not None and outcome.status == "passed":
+        keep(progress_key(lab.slug, current), True)
+    code = code_in(lab, cells, classes)
+    cause = _cause(lab, code, failures[0]) if failures and outcome.status == "failed" else None
+    result = CheckResult(outcome, current and _help(lab, current, code), cause)
+    if outcome.status != "passed" and os.environ.get("NBGRADER_VALIDATING"):
+        raise practice.NotPassedError(repr(result))
+    display(result)  # type: ignore[no-untyped-call]
+    return player
+
+
+def _outcome(
+    lab: Lab, work: tuple[Any, ...], step: Step | None, marks: list[Mark], cells: Cells | None
+) -> Outcome:
+    if step is not None:
+        return step_outcome(lab, step, marks)
+    # Starting the sandbox is slow, so only the graded checks are rehearsed in it.
+    refused = practice._refused(lab, work, None, marks, cells)
+    return unfinished(None, f"{refused}.") if refused else total_outcome(lab, marks)
+
+
+def _player(
+    lab: Lab, step: str | None, classes: dict[str, type[Node]], marks: list[Mark]
+) -> Player | None:
+    """Return a player of the first failing run, or of the first run if all of them passed."""
+    for mark in marks:
+        if mark.counterexample is not None:
+            return player_of(mark.counterexample, at=(mark.verdict and mark.verdict.at) or None)
+    if not classes or not all(mark.holds for mark in marks):
+        return None
+    check = practice._chosen(lab, step)[0]
+    return player_of(next(lab.cases(check, classes, hidden=False)), check)
+
+
+def _cause(lab: Lab, code: dict[str, str], failure: Failure) -> Callable[[], str] | None:
+    def find() -> str:
+        report = Reporter(code).mark(failure).report
+        cause = report.cause if report else ""
+        for step in guide_of(lab).steps:
+            if any(f" {name}." in cause or f" {name} " in cause for name in step.classes):
+                return f"{cause} See step {step.number}."
+        return cause or NO_CAUSE
+
+    return find if packed.has_solution(lab.slug) else None
+
+
+def _help(lab: Lab, step: Step, code: dict[str, str]) -> Help:
+    def solution() -> str:
+        return without_markers(packed.read(packed.place(lab.slug), step.id)[step.id])
+
+    fresh = Help(step.hints, solution if packed.has_solution(lab.slug) else None)
+    found = _helps.setdefault((lab.slug, step.id), fresh)
+    found.yours = without_markers(code.get(step.id, ""))
+    return found

@@ -1,0 +1,113 @@
+"""The pictures of a stepwise lab: the finished system, a fault in the learner's code, the end."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any
+
+from dsviz._lab_notebook._check import code_in, node_classes, player_of
+from dsviz._lab_notebook._wording import not_ready
+from dsviz.errors import DsvizError, listed
+from dsviz.grading import practice
+from dsviz.grading._program import program
+from dsviz.grading._recording import costs, guide_of, recorded
+from dsviz.grading._step_classes import Cells
+from dsviz.grading.lab import Case, Check, lab_named
+from dsviz.grading.run import bounded, judged
+from dsviz.sim.node import Node
+from dsviz.sim.scenario import Scenario
+from dsviz.widgets.controls import Playground
+from dsviz.widgets.kit._check_result import CheckResult, Outcome
+from dsviz.widgets.kit._finish import Finish
+from dsviz.widgets.player import Player
+
+ENDLESS = "Your code sends messages or sets timers in an endless loop. The step's check says more."
+
+
+class LabPictures:
+    """What `open_lab` returns. While code is unfinished, its methods say so and draw nothing."""
+
+    def __init__(self, slug: str, cells: Callable[[], Cells | None]) -> None:
+        self._lab = lab_named(slug)
+        self._guide = guide_of(self._lab)
+        self._cells = cells
+
+    def __repr__(self) -> str:
+        return f"Lab {self._lab.slug}, with {len(self._guide.steps)} steps"
+
+    def demo(self) -> Player:
+        """Return a guided player of the finished system, from a recording."""
+        demo, (trace, _) = self._guide.demo, recorded(self._lab)
+        return Player.of(trace, stops=demo.stops, zoom=demo.zoom, heartbeats=demo.heartbeats)
+
+    def break_it(self, *classes: type[Node], step: str) -> Any:
+        """Return a player of the earlier steps' `classes` under the fault that `step` handles."""
+        check = practice._chosen(self._lab, step)[0]
+        if len(classes) != len(check.needs):
+            raise DsvizError(f"pass the earlier steps' classes in place of {listed(check.needs)}")
+        named = dict(zip(check.needs, classes, strict=True))
+        if waiting := self._waiting(classes):
+            return waiting
+        case = next(self._lab.cases(check, named, hidden=False))
+        _, verdict = judged(check, case)
+        if verdict.check == "comes to rest":
+            return _notice(ENDLESS)
+        if verdict.ok:
+            case = replace(case, name=f"{case.name}, which it already survives")
+        return player_of(case, check, verdict.at)
+
+    def finish(self, *classes: type[Node]) -> Any:
+        """Return the learner's complete program, and its costs beside the reference's."""
+        named = self._finished(classes)
+        if waiting := self._waiting(classes):
+            return waiting
+        yours, theirs = costs(self._lab, self._guide.benchmark.scenario(named)), self._reference()
+        rows = [(label, yours[label], theirs[label]) for label in theirs]
+        code = code_in(self._lab, self._cells(), named)
+        header = "\n\n".join(filter(None, ("from dsviz import Node", self._lab.given)))
+        name = "my_" + self._lab.slug.partition("-")[2].replace("-", "_")
+        return Finish(rows, program(self._guide, code), header, name)
+
+    def playground(self, *classes: type[Node]) -> Any:
+        """Return a playground that runs the learner's code in the situations of the checks."""
+        named = self._finished(classes)
+        if waiting := self._waiting(classes):
+            return waiting
+        runs: dict[str, tuple[Check, Case]] = {}
+        for check in practice._chosen(self._lab, None):
+            for case in self._lab.cases(check, named, hidden=False):
+                if case.attack is None:
+                    runs.setdefault(case.name, (check, case))
+        seed = 0  # the one that a playground starts with
+
+        def build(situation: str) -> Scenario:
+            check, case = runs[situation]
+            if not bounded(case.scenario, seed)[1]:
+                raise DsvizError(ENDLESS)
+            return replace(case.scenario, checks=check.properties)
+
+        def numbers(situation: str) -> list[tuple[str, str]]:
+            return list(costs(self._lab, runs[situation][1].scenario, seed).items())
+
+        try:
+            return Playground(build, numbers, situation=list(runs))
+        except DsvizError as error:
+            return _notice(str(error))
+
+    def _reference(self) -> dict[str, str]:
+        return recorded(self._lab)[1]
+
+    def _finished(self, classes: tuple[type[Node], ...]) -> dict[str, type[Node]]:
+        named = node_classes(self._lab, classes)
+        if not set(self._guide.finished) <= set(named):
+            raise DsvizError(f"pass the finished classes: {listed(self._guide.finished)}")
+        return named
+
+    def _waiting(self, classes: tuple[type[Node], ...]) -> CheckResult | None:
+        outcome = not_ready(self._lab, None, node_classes(self._lab, classes), self._cells() or ())
+        return _notice(*outcome.sentences) if outcome else None
+
+
+def _notice(*sentences: str) -> CheckResult:
+    return CheckResult(Outcome("unfinished", "There is nothing to show yet.", sentences))

@@ -1,0 +1,101 @@
+"""Puts the result of a check into words for a beginner."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from dsviz._steps import Step
+from dsviz.grading._recording import guide_of
+from dsviz.grading._step_classes import Cells, unwritten, with_syntax_error
+from dsviz.grading.lab import Lab, Mark, passing
+from dsviz.widgets.kit._check_result import Outcome
+
+NOT_YET = "not yet: "
+
+
+def unfinished(step: Step | None, *sentences: str) -> Outcome:
+    """Return the outcome of work that cannot be checked yet."""
+    title = f"Step {step.number} is not finished yet." if step else "This is not finished yet."
+    return Outcome("unfinished", title, tuple(map(_capitalized, sentences)))
+
+
+def not_ready(
+    lab: Lab, step: Step | None, classes: Mapping[str, type], cells: Cells
+) -> Outcome | None:
+    """Return an outcome if the code has a placeholder or a syntax error left."""
+    guide = guide_of(lab)
+
+    def where(cls: str) -> str:
+        its = guide.step_of(cls)
+        return f" in step {its.number}" if its and its != step else ""
+
+    if broken := with_syntax_error(guide, classes.values(), cells):
+        return unfinished(
+            step,
+            f"The cell with `{broken}`{where(broken)} has a syntax error.",
+            "Fix the line that Python points to, and run that cell again before this one.",
+        )
+    if found := unwritten(guide, classes.values()):
+        return unfinished(
+            step,
+            f"`{found[1]}`{where(found[0])} still has the line `raise NotImplementedError`.",
+            "Replace that line with your code, and run that cell again before this one.",
+        )
+    return None
+
+
+def step_outcome(lab: Lab, step: Step, marks: Sequence[Mark]) -> Outcome:
+    """Return the outcome of a step's checks."""
+    failed = next((mark for mark in marks if not mark.holds), None)
+    if failed is None:
+        title = f"Step {step.number} of {len(guide_of(lab).steps)} passed."
+        return Outcome("passed", title, (step.passed,))
+    if failed.sentence.startswith(NOT_YET):
+        return unfinished(step, failed.sentence.removeprefix(NOT_YET))
+    return _failure(f"Step {step.number} has not passed yet.", failed)
+
+
+def total_outcome(lab: Lab, marks: Sequence[Mark]) -> Outcome:
+    """Return the outcome of the graded checks, or of the questions, with a row for each."""
+    got, most = sum(mark.points for mark in marks), sum(mark.max for mark in marks)
+    failed = next((mark for mark in marks if not mark.holds), None)
+    if {mark.name for mark in marks} <= {questions.name for questions in lab.questions}:
+        said = tuple(_capitalized(mark.sentence) for mark in marks)
+        blank = failed is not None and "not yet answered" in failed.sentence
+        status = "passed" if failed is None else "unfinished" if blank else "failed"
+        return Outcome(status, f"{got} of {most} points.", said)
+    rows = tuple((mark.title, f"{mark.points}/{mark.max}", _result(mark)) for mark in marks)
+    if failed is None:
+        hidden = sum(check.points for check in lab.checks if not check.visible)
+        more = f"Another {hidden} points come from hidden runs, which test the same rules under "
+        title = f"All visible checks passed: {got} of {most} points."
+        return Outcome("passed", title, (f"{more}random faults.",), rows)
+    if failed.sentence.startswith(NOT_YET):
+        return unfinished(None, failed.sentence.removeprefix(NOT_YET))
+    outcome = _failure(f"The check “{failed.title}” has not passed yet.", failed)
+    if any(mark.breach for mark in marks):
+        note = f"Code that breaks a rule gets at most {passing(lab.points) - 1} points."
+        outcome = outcome._replace(note=note)
+    return outcome._replace(rows=rows)
+
+
+def _result(mark: Mark) -> str:
+    if mark.holds:
+        return f"✓ {_capitalized(mark.sentence)}"
+    return f"✗ {_capitalized(mark.report.headline)}" if mark.report else "✗ Failed."
+
+
+def _failure(title: str, mark: Mark) -> Outcome:
+    """Say what went wrong and why, and fold the rest."""
+    report = mark.report
+    if report is None:
+        return Outcome("failed", title, (_capitalized(mark.sentence),))
+    said = tuple(filter(None, (report.violation, getattr(report, "origin", ""), report.hint)))
+    details = [(h, lines) for h, lines in report.sections() if not set(lines) <= set(said)]
+    note = f"This breaks rule {report.rule}." if report.rule else ""
+    return Outcome("failed", title, said, details=tuple(details), note=note)
+
+
+def _capitalized(sentence: str) -> str:
+    first = sentence.partition(" ")[0]
+    return sentence[:1].upper() + sentence[1:] if first.isalpha() else sentence

@@ -1,0 +1,69 @@
+"""The steps of a lab, as its ``lab/steps.toml`` lists them. See docs/labs.md."""
+
+from __future__ import annotations
+
+import tomllib
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+
+from dsviz.errors import DsvizError
+
+FILE = "lab/steps.toml"
+#: The kinds of hint, in the order in which they open.
+HINTS = ("question", "approach", "outline")
+FIRST_LAB = "00-your-first-node"
+
+
+@dataclass(frozen=True)
+class Step:
+    """One step. Its `id` also names its answer cell, and `classes` are defined in that cell.
+
+    `passed` says what to notice in the run that a passed check shows.
+    """
+
+    number: int
+    id: str
+    title: str
+    classes: tuple[str, ...]
+    passed: str
+    hints: tuple[str, ...]
+
+
+def folder_of(slug: str) -> Path:
+    """Return the package of a concept or a deep dive."""
+    group, _, name = slug.partition("-")
+    home = "concepts" if group.isdigit() else "dives"
+    return Path(__file__).parent / home / name.replace("-", "_")
+
+
+def steps_of(slug: str) -> tuple[Step, ...]:
+    """Return the steps of a lab, or none if it is not in the stepwise format."""
+    path = folder_of(slug) / FILE
+    return _read(path) if path.is_file() else ()
+
+
+def progress_key(slug: str, step: Step) -> str:
+    """Return the name under which a passed step is saved with the learner's answers."""
+    return f"{slug}/lab/{step.id}"
+
+
+@cache
+def _read(path: Path) -> tuple[Step, ...]:
+    try:
+        tables = tomllib.loads(path.read_text(encoding="utf-8"))
+        return tuple(
+            Step(
+                number,
+                id,
+                table["title"],
+                tuple(table["classes"]),
+                table["passed"],
+                tuple(table[kind].strip() for kind in HINTS if kind in table),
+            )
+            for number, (id, table) in enumerate(tables.items(), 1)
+        )
+    except tomllib.TOMLDecodeError as error:
+        raise DsvizError(f"{path} is not valid TOML: {error}") from None
+    except KeyError as error:
+        raise DsvizError(f"a step in {path} has no {error}; see docs/labs.md") from None

@@ -1,0 +1,181 @@
+"""The check of each step of lab 11. Its first situation is the fault that motivates the step."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.concepts.consensus.lab import _invariants as invariants
+from dsviz.concepts.consensus.lab._cluster import SERVERS, cluster
+from dsviz.concepts.consensus.lab._properties import ELECTED, JUDGED, REPLICATED
+from dsviz.concepts.consensus.lab._situations import (
+    CALM,
+    CHOOSES,
+    ELECTIONS,
+    FIGURE8,
+    LOGS,
+    OVERWRITES,
+    READS,
+    RUNS,
+)
+from dsviz.grading.kit import Setting, Situation, promises, step
+from dsviz.grading.lab import Classes
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Delay, Partition, PowerLoss, Restart
+from dsviz.sim.scenario import Scenario
+
+
+def _first_elections(classes: Classes, seed: int, over: float) -> Scenario:
+    return replace(CHOOSES.cluster(classes, seed, over), duration=200.0)
+
+
+def _named(*beginnings: str) -> list[Situation]:
+    """Return the graded situations whose names begin with these words."""
+    known = (*ELECTIONS, *LOGS)
+    return [next(one for one in known if one.name.startswith(start)) for start in beginnings]
+
+
+ASKING = Setting(_first_elections, (no_errors, invariants.starts_a_new_term), ("Raft",))
+VOTING = replace(
+    ASKING, promises=(no_errors, invariants.one_vote_per_term, invariants.votes_and_waits)
+)
+ELECTING = replace(
+    CHOOSES,
+    promises=(
+        *ELECTED[:-1],
+        invariants.leads_with_a_majority,
+        invariants.one_vote_per_term,
+        ELECTED[-1],
+    ),
+)
+# Before step 8, retries add duplicates. Before step 10, only two reads are made.
+RETRYING = Setting(partial(cluster, "Raft", 10_000), REPLICATED, ("Raft",))
+WRITING = replace(
+    RETRYING,
+    promises=(
+        *(one for one in REPLICATED if one is not promises.no_record_twice),
+        invariants.acknowledges_what_is_committed,
+    ),
+)
+COMMITTING = replace(
+    FIGURE8, promises=tuple(one for one in JUDGED if one is not invariants.confirms_before_reading)
+)
+
+TWO_CANDIDATES = Situation(
+    "s1 and s2 both ask s3 for its vote in term 1",
+    "s3 has to refuse the second candidate. Does it remember its vote, and does the candidate "
+    "count only the votes that were granted?",
+    lambda at: [Partition(("s1",), ("s2",), 0, 120)],
+)
+LATE_REQUEST = Situation(
+    "a request from an earlier term arrives late",
+    "The voter has moved on to a later term. Do you compare the request's term with your own?",
+    lambda at: [Delay(100, "s1", "s3", 40, 25)],
+)
+LATE_VOTE = Situation(
+    "a vote from an earlier term arrives late",
+    "The candidate has started another election since it requested this vote. Does it count "
+    "only votes from its current term?",
+    lambda at: [Partition(("s1",), ("s2",), 0, 250), Delay(65, "s3", "s1", 40, 100)],
+)
+LEADER_DIES = Situation(
+    "the leader crashes",
+    "Until the crash, do the leader's heartbeats keep the followers from starting elections? "
+    "After it, does a follower win?",
+    lambda at: [Crash("s1", at)],
+)
+LOST_APPEND = Situation(
+    "an AppendEntries is lost",
+    "The leader sends the same entries again with its next heartbeat. Does it move next_index "
+    "only past the entries that the follower has confirmed?",
+    lambda at: [Cut("s1", follower, at + 10, 35) for follower in SERVERS[1:]],
+)
+SLOW_REPLIES = Situation(
+    "the followers' replies are slow",
+    "The leader has appended more entries since this reply was sent. Does it advance "
+    "match_index only as far as the reply confirms?",
+    lambda at: [Delay(40, follower, "s1", at, 60) for follower in SERVERS[1:]],
+)
+BLACKOUT = Situation(
+    "all three servers lose power",
+    "Only the disks are left. Does a follower persist new entries before it replies, and do "
+    "persist and restore include the log?",
+    lambda at: [
+        fault for server in SERVERS for fault in (PowerLoss(server, 180), Restart(server, 185))
+    ],
+)
+MISSED_ENTRIES = Situation(
+    "a follower has missed entries when a new leader takes over",
+    "The new leader assumes that the follower has its whole log. Does the follower reject the "
+    "request, and does the leader then go back until the logs match?",
+    lambda at: [Crash("s3", at), Restart("s3", at + 70), Crash("s1", at + 70)],
+)
+FAR_BEHIND = Situation(
+    "a follower is many entries behind the new leader",
+    "The leader needs this follower for a majority. Does it retry at once after a rejection, "
+    "or does it go back only one entry per heartbeat?",
+    lambda at: [Crash("s3", 60), Restart("s3", at + 560), Crash("s1", at + 560)],
+)
+LATE_APPEND = Situation(
+    "an old AppendEntries arrives after a newer one",
+    "The follower has accepted newer entries since this AppendEntries was sent. Does it truncate "
+    "its log only where an entry conflicts?",
+    lambda at: [*(Delay(45, "s1", one, 170, 10) for one in SERVERS[1:]), Crash("s1", 215)],
+)
+LOST_RESPONSES = Situation(
+    "the leader's responses are lost, so the client retries",
+    "The entry is already in the log. Does the retry wait for that entry, and get its answer?",
+    lambda at: [Cut("s1", "app", at, 60)],
+)
+RETRY_ELSEWHERE = Situation(
+    "a retry reaches the next leader",
+    "This leader received the entry as a follower. Do you look for the value in the log itself?",
+    lambda at: [Cut("s1", "app", at, 60), Crash("s1", at + 60)],
+)
+
+CHECKS = (
+    step("ask", ASKING, {"Raft": "Candidate"}, replace(CALM, advice="")),
+    step("vote", VOTING, {"Raft": "Voter"}, replace(CALM, advice=""), TWO_CANDIDATES, LATE_REQUEST),
+    step(
+        "win",
+        ELECTING,
+        {"Raft": "Elector"},
+        LEADER_DIES,
+        TWO_CANDIDATES,
+        LATE_VOTE,
+        *_named("the leader is partitioned"),
+    ),
+    step(
+        "remember",
+        ELECTING,
+        {"Raft": "DurableElector"},
+        *_named("a follower loses power after", "a candidate loses", "the leader crashes and"),
+    ),
+    step("replicate", WRITING, {"Raft": "Replicator"}, CALM, LOST_APPEND, SLOW_REPLIES, BLACKOUT),
+    step(
+        "repair",
+        WRITING,
+        {"Raft": "LogRepairer"},
+        MISSED_ENTRIES,
+        FAR_BEHIND,
+        LATE_APPEND,
+        *_named("a partitioned leader", "a deposed leader"),
+    ),
+    step(
+        "restrict",
+        WRITING,
+        {"Raft": "CarefulVoter"},
+        *_named("a follower with a stale log", "the leader changes", "a server with a stale log"),
+    ),
+    step(
+        "deduplicate",
+        RETRYING,
+        {"Raft": "Deduplicator"},
+        LOST_RESPONSES,
+        RETRY_ELSEWHERE,
+        SLOW_REPLIES,
+        *_named("the leader loses power"),
+    ),
+    step("commit", COMMITTING, {"Raft": "CarefulLeader"}, *OVERWRITES),
+    step("read", RUNS, {"Raft": "Raft"}, READS[1], READS[0], READS[2]),
+)

@@ -1,0 +1,154 @@
+"""The faults of lab 05, and the graded checks that are made of them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.idempotence.lab._cluster import (
+    APIS,
+    BEGIN,
+    KEEP,
+    Sends,
+    cluster,
+    longer,
+    reusing,
+)
+from dsviz.concepts.idempotence.lab._properties import PROMISES
+from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Fault, Pause, Restart
+
+FINISHED = ("Checkout", "Customer")
+PARTNERS = {"Customer": Sends}
+RUNS = Setting(cluster, PROMISES, FINISHED, PARTNERS)
+REUSING = Setting(reusing, PROMISES, FINISHED, PARTNERS)
+LONG = Setting(longer, PROMISES, FINISHED, PARTNERS)
+
+CALM = Situation("no faults", "Follow one purchase. Does it have a key of its own at every step?")
+DIES = Situation(
+    "the API servers crash between two steps",
+    "A retry has to resume the payment. Does the database row say how far it got?",
+    lambda at, later: [
+        fault for api in APIS for fault in (Crash(api, at + later), Restart(api, at + later + 20))
+    ],
+    after=(5, 7, 9, 11, 13, 15, 17),
+)
+AIMED = Attack(
+    Adversary(
+        APIS,
+        (Lose(), Late(ms=(30, 120)), Repeat(), Kill((5, 100)), Freeze((60,))),
+        cases=26,
+        since=BEGIN,
+        until=BEGIN + 80,
+        reach=70,
+    )
+)
+#: One fault only: with two such delays, db can get an insert and a booking after the key expired.
+AIMED_LATE = Attack(Adversary(APIS, (Late(ms=(700, KEEP + 100)),), cases=6, depth=1))
+
+
+def slow_link(api: str, at: float, twice: bool) -> list[Fault]:
+    """Return faults that delay the writes of one server until their keys have expired."""
+    late = Delay(KEEP + 100, api, "db", at, 80)
+    return [late, Duplicate(1.0, api, "db", at, 80)] if twice else [late]
+
+
+ONCE = situations(
+    RUNS,
+    "charged once",
+    2,
+    CALM,
+    Situation(
+        "responses to the app are lost",
+        "The retry reaches the other server, which can learn of the first attempt only from db.",
+        lambda at: [Cut("api1", "app", at, 120)],
+    ),
+    Situation(
+        "payments arrive twice",
+        "Both copies reach the same step at the same time. Let the compare-and-swap pick one.",
+        lambda at: [Duplicate(1.0, "app", "api1", at, 120), Duplicate(1.0, "app", "api2", at, 120)],
+    ),
+    DIES,
+    Situation(
+        "api1 crashes and stays down",
+        "The app must retry on api2, and api2 must finish what api1 started.",
+        lambda at, later: [Crash("api1", at + later)],
+        after=(5, 9),
+    ),
+    *(
+        Situation(
+            f"{api} stays down, and a purchase comes between any two retries",
+            "Does each purchase try both servers, whatever the other purchases do?",
+            partial(lambda api, at: [Crash(api, at)], api),
+            setting=replace(RUNS, cluster=partial(cluster, every=49)),
+        )
+        for api in APIS
+    ),
+    Situation(
+        "an API server pauses",
+        "When it resumes, the other server may already have finished the payment.",
+        lambda at, later: [Pause("api1", at + later, 120)],
+        after=(0, 3, 6, 9, 12),
+    ),
+    AIMED,
+)
+SILENT = situations(
+    RUNS,
+    "no answer is no answer",
+    1,
+    Situation(
+        "the provider's responses are lost",
+        "A timeout is not a failure: the card may have been charged.",
+        lambda at: [Cut("psp", "api1", at, 130), Cut("psp", "api2", at, 130)],
+    ),
+    Situation(
+        "messages to the database are lost",
+        "Reply ok only after the ledger entry has been written.",
+        lambda at: [Cut("api1", "db", at + 8, 130), Cut("api2", "db", at + 8, 130)],
+    ),
+    label="timeouts",
+)
+UNFINISHED = Situation(
+    "a key is reused while its first payment is unfinished",
+    "Do you compare the amounts whatever the state of the row?",
+    lambda at: [Cut("psp", api, at, 130) for api in APIS],
+)
+REUSED = situations(
+    REUSING, "a key is good for one purchase", 1, CALM, DIES, UNFINISHED, label="reused keys"
+)
+FORGOTTEN = situations(
+    LONG,
+    "copies that are too old",
+    1,
+    Situation(
+        "a duplicate arrives very late",
+        "The database has deleted this key. Do you recognize an old request by its age?",
+        lambda at: [Delay(KEEP + 100, "app", "api1", at, 60)],
+    ),
+    Situation(
+        "the app gets no response for a long time",
+        "It keeps retrying. Every retry must carry the time of the first attempt.",
+        lambda at: [Cut(api, "app", at, KEEP + 100) for api in APIS],
+    ),
+    *(
+        Situation(
+            f"the writes of {api} reach db very late" + (", and twice" if twice else ""),
+            "The key has expired on the way. How old is the request when db responds?",
+            partial(slow_link, api, twice=twice),
+        )
+        for api in APIS
+        for twice in (False, True)
+    ),
+    AIMED_LATE,
+    label="expired keys",
+)
+STORM = Schedule(
+    ("Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
+    (1, 3), ("app", *APIS, "db", "psp"), since=0.15, until=0.6, longest=0.3,
+)  # fmt: skip
+GRADED = (ONCE, SILENT, REUSED, FORGOTTEN)
+HIDDEN = hidden(
+    RUNS, "mishaps of all kinds, hidden seeds", 3, STORM, *GRADED, label="random faults (hidden)"
+)

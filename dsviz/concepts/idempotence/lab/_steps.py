@@ -1,0 +1,210 @@
+"""The check of each step of lab 05. Its first situation is the fault that motivates the step."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.check.verdict import Verdict
+from dsviz.concepts.idempotence.lab import _invariants as invariants
+from dsviz.concepts.idempotence.lab._cluster import APIS, KEEP, SETTLED, Buyer, Careless, cluster
+from dsviz.concepts.idempotence.lab._properties import PROMISES, receipts_are_good
+from dsviz.concepts.idempotence.lab._situations import CALM, DIES, RUNS, UNFINISHED, slow_link
+from dsviz.grading.kit import Setting, Situation, step
+from dsviz.grading.kit.promises import broken
+from dsviz.grading.lab import Classes, Property
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Pause, Restart
+from dsviz.sim.node import Op
+from dsviz.sim.open_loop import OpenLoop
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
+
+FIRST = 20.0  # ms: the first purchase
+BOTH_UP = 60.0  # ms for which the first attempt of each purchase is affected by a fault
+
+
+def shop(classes: Classes, seed: int, over: float, amounts: tuple[int, ...] = (30,)) -> Scenario:
+    """Return a run that is small enough to follow, with a purchase every 20 ms."""
+    made = cluster(classes, seed, over)
+    buys = tuple(Op("buy", "goods", n, "app", FIRST + 20 * i) for i, n in enumerate(amounts))
+    end = max(over, buys[-1].at or 0) + 130
+    reads = (Op("read", "ledger", to="db", at=end), Op("read", "charges", to="psp", at=end))
+    changed = {"buyer": Buyer(operations=buys, timeout=5000.0), "audit": OpenLoop(operations=reads)}
+    return replace(made, nodes={**made.nodes, **changed}, duration=end + 10)
+
+
+def _without_ledger(classes: Classes, seed: int, over: float, amounts: tuple[int, ...]) -> Scenario:
+    made = shop(classes, seed, over, amounts)
+    return replace(
+        made, nodes={n: one for n, one in made.nodes.items() if n not in ("db", "audit")}
+    )
+
+
+def _reusing(classes: Classes, seed: int, over: float) -> Scenario:
+    made = shop(classes, seed, over + 60)
+    payments = (Op("pay", "x1", 70, "api1", FIRST + 20), Op("pay", "x1", 90, "api2", FIRST + 45))
+    other = Careless(operations=payments, timeout=5000.0)
+    return replace(made, nodes={**made.nodes, "other": other})
+
+
+def _long(classes: Classes, seed: int, over: float) -> Scenario:
+    return shop(classes, seed, over + KEEP + 100, (30, 40))
+
+
+def every_purchase_is_answered(trace: Trace) -> Verdict:
+    """Check that the buyer has a response for every purchase at the end of the run."""
+    name, label = "it goes on", "every purchase gets a response"
+    for op in trace.history():
+        if op.f == "buy" and op.status not in ("ok", "fail"):
+            said = f"the purchase for {op.value} dollars at {op.call_ms:,.0f} ms got no response"
+            return broken(name, trace, said, op, label=label)
+    return Verdict(name, "ok", "Every purchase got a response.", label=label)
+
+
+def _early(*amounts: int) -> Setting:
+    """Return a setting for the steps that do not use the database yet."""
+    properties = (
+        no_errors,
+        invariants.retries_repeat_the_request,
+        invariants.one_charge_per_key,
+        invariants.unknown_is_not_failed,
+        receipts_are_good,
+        every_purchase_is_answered,
+    )
+    build = partial(_without_ledger, amounts=amounts)
+    return replace(RUNS, cluster=build, promises=properties, begin=FIRST, spread=1)
+
+
+ONE, THREE = _early(30), _early(30, 30, 45)
+FINISHING: tuple[Property, ...] = (*PROMISES[:-1], every_purchase_is_answered)
+BOOKING = replace(ONE, cluster=partial(shop, amounts=(30, 40)), promises=FINISHING)
+REUSING = replace(BOOKING, cluster=_reusing, promises=(*FINISHING, invariants.reused_keys_fail))
+# A request that has grown too old gets no response.
+EXPIRING = replace(BOOKING, cluster=_long, promises=PROMISES[:-1])
+
+FOLLOW_ONE = Situation("no faults", "Follow one purchase in the player. Where does it stop?")
+LOST_REQUEST = Situation(
+    "the first request is lost",
+    "Nobody tells the app that its request was lost. Does a timer send it again?",
+    lambda at: [Cut("app", api, at, 10) for api in APIS],
+    setting=ONE,
+)
+STAYS_DOWN = tuple(
+    Situation(
+        f"{api} is down",
+        "Does each purchase alternate between the servers, whatever the other purchases do?",
+        partial(lambda api, at: [Crash(api, 1), Cut("app", api, 1, SETTLED)], api),
+        setting=_early(30, 40),
+    )
+    for api in APIS
+)
+LOST_RESPONSE = Situation(
+    "the response is lost",
+    "The provider recognizes a retry only by its key. Is that the same for every attempt, on "
+    "both servers?",
+    lambda at: [Cut(api, "app", at, 25) for api in APIS],
+)
+DUPLICATE_RESPONSES = Situation(
+    "responses arrive twice",
+    "The purchase is already finished when the second response arrives.",
+    lambda at: [Duplicate(1.0, api, "app", at, BOTH_UP) for api in APIS],
+)
+SILENT_PROVIDER = Situation(
+    "the provider's response is lost",
+    "A timeout is not a failure: the card may have been charged.",
+    lambda at: [Cut("psp", api, at, 25) for api in APIS],
+)
+TWO_SERVERS = Situation(
+    "both servers work on the same payment",
+    "Only one of their writes can succeed. Does the other server still reply, with the receipt "
+    "that it finds?",
+    lambda at: [Delay(48, "app", api, at, 10) for api in APIS],
+)
+DUPLICATE_REQUESTS = Situation(
+    "requests arrive twice",
+    "Both copies reach the same step at the same time. Let the compare-and-set pick one.",
+    lambda at: [Duplicate(1.0, "app", api, at, BOTH_UP) for api in APIS],
+)
+CRASH_AFTER_CHARGE = Situation(
+    "the server crashes after the card is charged",
+    "The retry finds a started row. Does it finish the payment?",
+    lambda at: [f for api in APIS for f in (Crash(api, at + 11), Restart(api, at + 30))],
+)
+PAUSED = Situation(
+    "a server pauses",
+    "When it resumes, the other server has already finished the payment.",
+    lambda at: [Pause(api, at + 9, ms) for api, ms in zip(APIS, (90, 30), strict=True)],
+)
+LATE_REQUEST = Situation(
+    "a request arrives after its key has expired",
+    "The database has deleted this key. Do you recognize an old request by its age?",
+    lambda at: [Delay(KEEP + 100, "app", api, at, 10) for api in APIS],
+)
+LATE_WRITE = Situation(
+    "a write reaches db after its key has expired",
+    "The request was young when it arrived. How old is it when db responds?",
+    lambda at: [Delay(KEEP + 100, api, "db", at, 10) for api in APIS],
+)
+LATE_WRITES_TWICE = tuple(
+    replace(
+        LATE_WRITE,
+        name=f"the writes of {api} reach db very late, and twice",
+        faults=partial(slow_link, api, twice=True),
+    )
+    for api in APIS
+)
+
+
+def _with(checkout: str, customer: str = "Customer") -> dict[str, str]:
+    return {"Checkout": checkout, "Customer": customer}
+
+
+CHECKS = (
+    step("charge", ONE, {"Checkout": "BasicCheckout"}, FOLLOW_ONE),
+    step(
+        "send",
+        THREE,
+        _with("BasicCheckout", "BasicCustomer"),
+        FOLLOW_ONE,
+        DUPLICATE_RESPONSES,
+    ),
+    step("retry", THREE, _with("BasicCheckout"), LOST_REQUEST, *STAYS_DOWN, FOLLOW_ONE),
+    step("key", ONE, _with("KeyedCheckout"), LOST_RESPONSE, replace(CALM, setting=THREE)),
+    step("timeout", ONE, _with("PatientCheckout"), SILENT_PROVIDER),
+    step(
+        "ledger", BOOKING, _with("LedgerCheckout"), LOST_RESPONSE, TWO_SERVERS, DUPLICATE_REQUESTS
+    ),
+    step(
+        "start",
+        REUSING,
+        _with("RecordingCheckout"),
+        FOLLOW_ONE,
+        replace(LOST_RESPONSE, advice=TWO_SERVERS.advice),
+        DUPLICATE_REQUESTS,
+    ),
+    step(
+        "resume",
+        BOOKING,
+        _with("ResumingCheckout"),
+        CRASH_AFTER_CHARGE,
+        PAUSED,
+        DIES,
+        replace(UNFINISHED, setting=REUSING),
+    ),
+    step(
+        "expire",
+        EXPIRING,
+        _with("ExpiringCheckout"),
+        LATE_REQUEST,
+        replace(LOST_RESPONSE, advice=FOLLOW_ONE.advice, setting=BOOKING),
+    ),
+    step(
+        "recheck",
+        EXPIRING,
+        _with("Checkout"),
+        LATE_WRITE,
+        *LATE_WRITES_TWICE,
+        replace(CRASH_AFTER_CHARGE, setting=BOOKING),
+    ),
+)

@@ -1,0 +1,25 @@
+"""The names and steps of lab 05 in notebooks of version 1."""
+
+from __future__ import annotations
+
+from dsviz.concepts.idempotence.lab._situations import CALM, RUNS
+from dsviz.grading.kit import Renamed, Version1, situations
+
+WRITTEN = {"Api": "api", "App": "app"}
+VERSION1 = Version1(
+    cells=WRITTEN,
+    classes={"Checkout": "Api", "Customer": "App"},
+    rules={1: 2, 2: 6, 3: 1, 4: 3, 5: 4, 6: 5, 7: 7},
+    steps=(
+        situations(
+            RUNS, "the API charges and books", 0, CALM, step="api", needs=("Checkout",), label="API"
+        ),
+        situations(RUNS, "the app gets its answer", 0, CALM, step="app", label="app"),
+    ),
+    messages=(
+        Renamed("pay", "pay", {"born": "created_at"}),
+        Renamed("ok", "ok", {"value": "receipt"}),
+        Renamed("write", "write", {"was": "expected", "book": "ledger_entry"}),
+        Renamed("other", "conflict"),
+    ),
+)

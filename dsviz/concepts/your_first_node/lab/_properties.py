@@ -1,0 +1,143 @@
+"""What the runs of lab 00 are checked for, and the rule that each property belongs to."""
+
+from __future__ import annotations
+
+from dsviz.check.timeline import timeline
+from dsviz.check.verdict import Verdict
+from dsviz.concepts.your_first_node.lab._cluster import SERVERS
+from dsviz.grading.kit import Rule, promises
+from dsviz.grading.kit.promises import broken
+from dsviz.grading.lab import Property
+from dsviz.grading.properties import no_errors
+from dsviz.trace import Trace
+
+REPLIES = "a reply names its request"
+CONFIRMED = "every sale is confirmed"
+STOPS = "retries stop"
+EXACT = "the total is exact"
+SYNCED = "a sale is synced before the reply"
+SHARED = "the other servers know the total"
+SHORT = "the log stays short"
+SNAPSHOT = "the snapshot is durable first"
+LONGEST_LOG = 3  # records
+REPORT_EVERY = 100.0  # ms, at most
+
+
+def replies_name_the_request(trace: Trace) -> Verdict:
+    """Check that `added` has the request's id, and that the user's `ok` waits for it."""
+    ids: dict[int, object] = {}  # by the id of a sale or an add message: its request id
+    sales: dict[int, int] = {}  # by event: the sale that it delivered
+    added = set()
+    for step in timeline(trace):
+        msg = step.data
+        if step.receives("sale"):
+            sales[step.event] = msg.id
+        elif step.sends("add"):
+            ids[msg.id] = ids[sales.get(step.event, msg.id)] = step.field("request_id")
+        elif step.sends("added") and msg.re in ids and step.field("request_id") != ids[msg.re]:
+            but = f"but its request_id was {step.field('request_id')!r}, not {ids[msg.re]!r}"
+            return step.violates(REPLIES, "replied “added”", but)
+        elif step.receives("added"):
+            added.add(step.field("request_id"))
+        elif step.sends("ok") and step.node == "client" and ids.get(msg.re, step.time) not in added:
+            return step.violates(REPLIES, "replied “ok”", "before s1 had confirmed that sale")
+    return Verdict(REPLIES, "ok", "Every reply named its request.")
+
+
+def sales_are_confirmed(trace: Trace) -> Verdict:
+    """Check that the user has an `ok` for every sale at the end."""
+    for op in trace.history():
+        if op.f == "sale" and op.status != "ok":
+            said = f"the sale of {op.value} dollars at {op.call_ms:,.0f} ms was never confirmed"
+            return broken(CONFIRMED, trace, said, op)
+    return Verdict(CONFIRMED, "ok", "Every sale was confirmed.")
+
+
+def retries_stop(trace: Trace) -> Verdict:
+    """Check that the client does not send a request again after its reply has arrived."""
+    answered: dict[object, float] = {}
+    for step in timeline(trace):
+        if step.receives("added"):
+            answered.setdefault(step.field("request_id"), step.time)
+        elif step.sends("add") and (request := step.field("request_id")) in answered:
+            but = f"although a request with that id was answered at {answered[request]:,.0f} ms"
+            return step.violates(STOPS, f"sent the request {request}", but)
+    return Verdict(STOPS, "ok", "No request was sent after its reply.")
+
+
+def total_is_exact(trace: Trace) -> Verdict:
+    """Check that the total at the end is the sum of the sales, all of which were confirmed."""
+    sales = [op for op in trace.history() if op.f == "sale"]
+    expected = sum(op.value for op in sales)
+    for read in (op for op in trace.history() if op.f == "read" and op.result != expected):
+        said = f"the confirmed sales add up to {expected} dollars, but the total that s1 reported "
+        return broken(
+            EXACT, trace, f"{said}at {read.call_ms:,.0f} ms is {read.result}", *sales, read
+        )
+    return Verdict(EXACT, "ok", f"The total is {expected} dollars.")
+
+
+def peers_know_the_total(trace: Trace) -> Verdict:
+    """Check that each other server has recently heard the final total from s1."""
+    total = sum(op.value for op in trace.history() if op.f == "sale")
+    for peer in SERVERS[1:]:
+        heard = [s for s in timeline(trace) if s.receives("total") and s.node == peer]
+        last = next((step for step in reversed(heard) if step.data.src == "s1"), None)
+        if last is None:
+            return Verdict(SHARED, "violated", f"{peer} never heard from s1", trace.duration)
+        if last.field("total") != total or last.time < trace.duration - REPORT_EVERY - 5:
+            did = f"last heard from s1, with the total {last.field('total')},"
+            but = f"but the run went on until {trace.duration:,.0f} ms, and the total was {total}"
+            return last.violates(SHARED, did, but)
+    return Verdict(SHARED, "ok", "The other servers know the total of s1.")
+
+
+def log_stays_short(trace: Trace) -> Verdict:
+    """Check the length of the log, which the server shows."""
+    states = (step for step in timeline(trace) if step.what == "state" and step.node == "s1")
+    shown = [step for step in states if "log_length" in step.data]
+    if not shown:
+        return Verdict(SHORT, "violated", "s1 does not list log_length in its shows", 0.0)
+    for step in shown:
+        if (length := step.data["log_length"]) not in range(LONGEST_LOG + 1):
+            did = f"had {length} records in its log"
+            return step.violates(SHORT, did, f"but it may have at most {LONGEST_LOG}")
+    return Verdict(SHORT, "ok", f"The log never had more than {LONGEST_LOG} records.")
+
+
+def snapshot_is_durable_first(trace: Trace) -> Verdict:
+    """Check that a handler syncs each change to a snapshot before it changes any file again."""
+    unsynced: dict[int, str] = {}  # by handler
+    for step in timeline(trace):
+        if step.what == "synced":
+            unsynced.clear()
+        elif step.what == "write" and step.event in unsynced:
+            but = f"before its change to “{unsynced[step.event]}” was synced"
+            return step.violates(SNAPSHOT, f"changed the file “{step.data}”", but)
+        elif step.what == "write" and str(step.data).startswith("snapshot"):
+            unsynced[step.event] = step.data
+    return Verdict(SNAPSHOT, "ok", "The snapshot was durable before the log was truncated.")
+
+
+COUNTED: tuple[Property, ...] = (
+    no_errors,
+    replies_name_the_request,
+    retries_stop,
+    sales_are_confirmed,
+    total_is_exact,
+)
+DURABLE = (*COUNTED, promises.saves_before_sending(SYNCED, SYNCED, ("added",)))
+COMPACTED = (*DURABLE, log_stays_short, snapshot_is_durable_first)
+JUDGED = (*COMPACTED, peers_know_the_total)
+RULES = {
+    REPLIES: Rule(1, "Does each sale have its own request id, and does the reply carry it back?"),
+    CONFIRMED: Rule(1),
+    STOPS: Rule(1, "Does each sale have its own request id, and is its timer canceled?"),
+    EXACT: Rule(2),
+    SYNCED: Rule(3, "If the power fails just after this reply, what is on the disk?"),
+    SHARED: Rule(4, "A timer fires only once. Does its handler set it again?"),
+    SHORT: Rule(5, "Does the snapshot replace the records of the log?"),
+    SNAPSHOT: Rule(5, "After a power failure, the disk may have any of the unsynced changes."),
+    "no errors": Rule(6),
+    "comes to rest": Rule(6),
+}

@@ -1,0 +1,139 @@
+"""Grades the notebooks of a lab's first version with today's checks. See docs/formats.md."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import cache, partial
+from typing import Any
+
+from dsviz.check.verdict import Verdict
+from dsviz.errors import DsvizError
+from dsviz.grading._old_messages import Table, in_old_words, translated, translating
+from dsviz.grading.lab import Case, Check, Classes, Hint, Lab, Property
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
+
+#: Holds the given code and the reference solution of version 1, and never changes.
+ARCHIVE = "cells-1.zip"
+
+_CLASS = re.compile(r"^class +(\w+)", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Version1:
+    """The table of a lab's old names.
+
+    `cells` maps each old class to its cell. `classes` and `rules` map today's finished classes and
+    rule numbers to the old ones. `steps` are the checks of the old steps, which are put together
+    from today's situations.
+    """
+
+    cells: Mapping[str, str]
+    classes: Mapping[str, str]
+    rules: Mapping[int, int]
+    steps: Sequence[Check]
+    messages: Table = ()
+
+    def applied_to(self, lab: Lab, given: str) -> Lab:
+        """Return the lab as an old notebook knows it."""
+        checks = (*self.steps, *(check for check in lab.checks if check.points))
+        return replace(
+            lab,
+            classes=self.cells,
+            given=given,
+            checks=tuple(map(self._check, checks)),
+            hints=tuple(map(self._hint, lab.hints)),
+            rules={
+                name: replace(rule, number=self.rules[rule.number])
+                for name, rule in lab.rules.items()
+                if rule.number in self.rules
+            },
+            _guide=None,
+            _version1=None,
+            _archive=ARCHIVE,
+        )
+
+    def _check(self, check: Check) -> Check:
+        check = with_classes_named(check, self.classes)
+        if not self.messages:
+            return check
+
+        def cases(classes: Classes, seeds: Sequence[int]) -> Iterator[Case]:
+            for case in check.cases(classes, seeds):
+                attack = case.attack and partial(self._attack, case.attack)
+                yield replace(case, scenario=self._scenario(case.scenario), attack=attack)
+
+        properties = tuple(_property(self.messages, one) for one in check.properties)
+        return replace(check, cases=cases, properties=properties)
+
+    def _attack(self, attack: Any, trace: Trace, step: int) -> Scenario | None:
+        scenario = attack(trace, step)
+        return scenario and self._scenario(scenario)
+
+    def _scenario(self, scenario: Scenario) -> Scenario:
+        def is_ours(node: Any) -> bool:  # and does not translate yet
+            return type(node).__name__ not in self.cells and "_booted" not in vars(type(node))
+
+        nodes: Mapping[str, Any] = scenario.nodes
+        changed = {
+            n: translating(self.messages, node) for n, node in nodes.items() if is_ours(node)
+        }
+        return replace(scenario, nodes={**nodes, **changed})
+
+    def _hint(self, hint: Hint) -> Hint:
+        def tell(trace: Trace, verdict: Verdict) -> str | None:
+            facts = hint.tell(translated(self.messages, trace), verdict)
+            return facts and in_old_words(self.messages, facts)
+
+        return replace(hint, tell=tell)
+
+
+@cache  # the grader evaluates a property once for each run, and recognizes it by its identity
+def _property(table: Table, judge: Property) -> Property:
+    def on_old_trace(trace: Trace) -> Verdict:
+        verdict = judge(translated(table, trace))
+        return replace(verdict, sentence=in_old_words(table, verdict.sentence))
+
+    return on_old_trace
+
+
+def with_classes_named(check: Check, names: Mapping[str, str]) -> Check:
+    """Return a check that runs other classes: `names` maps those that it needs to them."""
+
+    def cases(classes: Classes, seeds: Sequence[int]) -> Iterator[Case]:
+        yield from check.cases({n: classes[names.get(n, n)] for n in check.needs}, seeds)
+
+    return replace(check, cases=cases, needs=tuple(names.get(n, n) for n in check.needs))
+
+
+def version_of(lab: Lab) -> int:
+    """Return the version of the notebooks that a lab grades."""
+    return 1 if lab._guide is None else 2
+
+
+def in_version(lab: Lab, version: Any) -> Lab:
+    """Return the lab for notebooks of a version. Raises DsvizError if there is no such version."""
+    if version == version_of(lab):
+        return lab
+    if version == 1 and lab._version1 is not None:
+        return lab._version1(lab)
+    raise DsvizError(
+        f"this notebook is version {version!r} of lab {lab.slug}, which this release of dsviz "
+        "does not have; upgrade dsviz"
+    )
+
+
+def for_classes(lab: Lab, names: Collection[str]) -> Lab:
+    """Return the version of a lab that these class names come from; today's if they do not tell."""
+    if lab._version1 is None:
+        return lab
+    old = lab._version1(lab)
+    theirs, ours = ({*one.classes, *class_names(one.given)} for one in (old, lab))
+    return old if len((theirs - ours) & {*names}) > len((ours - theirs) & {*names}) else lab
+
+
+def class_names(source: str) -> list[str]:
+    """Return the classes that a cell defines, even if it has a syntax error."""
+    return _CLASS.findall(source)

@@ -1,0 +1,76 @@
+"""The reference solution's opening run and costs, recorded so that a lab needs no solution."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection
+from pathlib import Path
+from statistics import median
+
+from dsviz.errors import DsvizError
+from dsviz.grading import places
+from dsviz.grading._guide import Benchmark, Guide
+from dsviz.grading.kit import packed
+from dsviz.grading.lab import Classes, Lab
+from dsviz.grading.run import bounded
+from dsviz.grading.source import compiled, executed
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace, plain
+
+SENT = ("deliver", "drop", "flight")
+SEED = 1
+
+
+def guide_of(lab: Lab) -> Guide:
+    """Return the guide of a stepwise lab. Raises DsvizError for any other lab."""
+    if lab._guide is None:
+        raise DsvizError(f"lab {lab.slug} has no guided steps; use check() in its notebook")
+    return lab._guide
+
+
+def place(lab: Lab) -> Path:
+    """Return the file that `make labs` writes."""
+    return places.folder_of(lab.slug) / "lab" / "recording.json"
+
+
+def costs(lab: Lab, scenario: Scenario, seed: int = SEED) -> dict[str, str]:
+    """Return what the learner's nodes spend on each operation in a run, by the row's label."""
+    own = [name for name, node in scenario.nodes.items() if type(node).__name__ in lab.classes]
+    return _costs(bounded(scenario, seed)[0], own, guide_of(lab).benchmark)
+
+
+def _costs(trace: Trace, own: Collection[str], benchmark: Benchmark) -> dict[str, str]:
+    done = [op for op in trace.history() if op.f == benchmark.operation and op.status == "ok"]
+    messages = {row[5].id for row in trace.rows if row[2] in SENT and row[5].src in own}
+    syncs = sum(row[2] == "synced" and row[3] in own for row in trace.rows)
+    noun = benchmark.noun or benchmark.operation
+    labels = (f"Messages sent per {noun}", f"Disk syncs per {noun}", f"Median {noun} latency")
+    if not done:
+        return dict.fromkeys(labels, "none succeeded")
+    latency = median((op.return_ms or 0.0) - (op.call_ms or 0.0) for op in done)
+    values = (f"{len(messages) / len(done):.1f}", f"{syncs / len(done):.1f}", f"{latency:,.0f} ms")
+    return dict(zip(labels, values, strict=True))
+
+
+def recording(lab: Lab) -> str:
+    """Run the packed reference solution, and return the text of the file."""
+    guide = guide_of(lab)
+    classes: Classes = executed(compiled(packed.read(packed.place(lab.slug))))
+    trace = guide.demo.scenario(classes).run(guide.demo.seed, views=True)
+    parts = {
+        "costs": costs(lab, guide.benchmark.scenario(classes)),
+        "views": plain(trace.views),
+        "trace": trace.to_jsonl(),
+    }
+    return json.dumps(parts, separators=(",", ":")) + "\n"
+
+
+def recorded(lab: Lab) -> tuple[Trace, dict[str, str]]:
+    """Return the opening run and the reference's costs."""
+    try:
+        parts = json.loads(place(lab).read_text(encoding="utf-8"))
+    except FileNotFoundError:
+        raise DsvizError(f"lab {lab.slug} has not been recorded yet; run `make labs`") from None
+    trace = Trace.from_jsonl(parts["trace"])
+    trace.views = parts["views"]
+    return trace, parts["costs"]

@@ -1,0 +1,80 @@
+"""Looks at the learner's classes in a stepwise lab, where each step extends the one before."""
+
+from __future__ import annotations
+
+import linecache
+import sys
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from types import FunctionType
+from typing import Any
+
+from dsviz.grading._guide import Guide
+from dsviz.grading._lab_versions import class_names
+from dsviz.grading.lab import Lab
+from dsviz.grading.magics import python_of
+from dsviz.grading.submission import source_of
+from dsviz.grading.syntax import NOT_PYTHON, tree
+
+Cells = Sequence[Mapping[str, Any]]
+
+
+def relink(lab: Lab, classes: Iterable[type]) -> None:
+    """Make the classes inherit from the latest version of each earlier step.
+
+    Running a step's cell again defines a new class, but later steps still extend the old one. A
+    learner who fixes step 2 would otherwise see the same failure in step 8.
+    """
+    for cls in classes:
+        namespace = vars(sys.modules.get(cls.__module__, object))
+        bases = []
+        for base in cls.__bases__:
+            latest = namespace.get(base.__name__) if base.__name__ in lab.classes else None
+            usable = isinstance(latest, type) and not issubclass(latest, cls)
+            bases.append(latest if isinstance(latest, type) and usable else base)
+        if tuple(bases) != cls.__bases__:
+            cls.__bases__ = tuple(bases)
+        relink(lab, bases)
+
+
+def _functions(cls: type) -> Iterator[tuple[str, FunctionType]]:
+    return ((name, one) for name, one in vars(cls).items() if isinstance(one, FunctionType))
+
+
+def unwritten(guide: Guide, classes: Iterable[type]) -> tuple[str, str] | None:
+    """Return the class and the name of the first method in use that still has its placeholder."""
+    found = [
+        (step.number, function.__code__.co_firstlineno, owner.__name__, name)
+        for cls in classes
+        for owner in cls.__mro__
+        if (step := guide.step_of(owner.__name__))
+        for name, function in _functions(owner)
+        if getattr(cls, name) is function and "NotImplementedError" in function.__code__.co_names
+    ]
+    return min(found)[2:] if found else None
+
+
+def with_syntax_error(guide: Guide, classes: Iterable[type], cells: Cells) -> str | None:
+    """Return a class whose cell failed to compile when it last ran, so an older version is used."""
+    used = {owner.__name__ for cls in classes for owner in cls.__mro__}
+    latest: dict[str, str] = {}
+    for cell in sorted(cells, key=lambda cell: cell.get("execution_count") or 0):
+        latest |= dict.fromkeys(class_names(source_of(dict(cell))), source_of(dict(cell)))
+    for name, source in latest.items():
+        if name in used and guide.step_of(name):
+            try:
+                tree(python_of(source))
+            except NOT_PYTHON:
+                return name
+    return None
+
+
+def defining_cells(classes: Iterable[type]) -> list[dict[str, Any]]:
+    """Return the cells that define these classes, for a frontend that keeps no history."""
+    files = {
+        function.__code__.co_filename: None
+        for cls in classes
+        for owner in reversed(cls.__mro__)
+        if owner.__module__ == cls.__module__
+        for _, function in _functions(owner)
+    }
+    return [{"cell_type": "code", "source": "".join(linecache.getlines(file))} for file in files]

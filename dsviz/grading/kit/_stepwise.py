@@ -1,0 +1,49 @@
+"""How a stepwise lab is declared. See docs/labs.md."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from dsviz._steps import steps_of
+from dsviz.grading._guide import Benchmark, Demo, Guide
+from dsviz.grading._lab_versions import ARCHIVE, Version1, with_classes_named
+from dsviz.grading.kit import packed
+from dsviz.grading.kit.declare import Attack, Setting, Situation, lab, situations
+from dsviz.grading.lab import Check, Lab
+
+
+def step(
+    id: str, setting: Setting, classes: Mapping[str, str], *chosen: Situation | Attack
+) -> Check:
+    """Return the check of a step. The player shows its first situation when the check passes.
+
+    `classes` maps the finished classes, which `setting` knows, to those that are written by this
+    step. The setting's partners stand in for the rest.
+    """
+    check = situations(setting, f"step {id}", 0, *chosen, needs=tuple(classes), step=id)
+    return with_classes_named(check, classes)
+
+
+def stepwise_lab(
+    slug: str,
+    title: str,
+    checks: Iterable[Check],
+    demo: Demo,
+    benchmark: Benchmark,
+    version1: Version1 | None = None,
+    **more: Any,
+) -> Lab:
+    """Return the lab whose steps are in ``lab/steps.toml``. Other options are those of `lab`."""
+    steps = steps_of(slug)
+    titles = {one.id: one.title for one in steps}
+    checks = [replace(one, label=titles.get(one.step or "", one.label)) for one in checks]
+    finished = tuple(dict.fromkeys(name for one in checks if one.points for name in one.needs))
+    classes = {name: one.id for one in steps for name in one.classes}
+    made = lab(slug, title, classes, checks, _guide=Guide(steps, finished, demo, benchmark), **more)
+    if version1 is None:
+        return made
+    given = packed.read(packed.place(slug).with_name(ARCHIVE), "given").get("given", "")
+    return replace(made, _version1=partial(version1.applied_to, given=given))
