@@ -22,7 +22,7 @@ from dsviz.grading.kit import packed
 from dsviz.grading.kit.deeds import Deed
 from dsviz.grading.kit.difference import difference
 from dsviz.grading.lab import Case, Cause, Check, Classes, Failure
-from dsviz.grading.run import Runner, Runs, Stopped, bounded, judged, one_by_one
+from dsviz.grading.run import Runner, Runs, Stopped, _first_violation, bounded, judged, one_by_one
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.suspects import Suspects, first_difference
 from dsviz.grading.swaps import Swap, class_swaps, method_swaps
@@ -87,6 +87,7 @@ class Blame:
                     small = replace(failure.case, scenario=scenario)
                     cured, verdict = judged(check, small, runs)
                     if not verdict.ok:
+                        verdict = _first_violation(lab, check, small, cured, verdict, runs)
                         if verdict.check == failure.verdict.check:
                             cleared.add(swap.part)
                         continue

@@ -14,7 +14,7 @@ from dataclasses import replace
 from dsviz.grading.blame import Blame, in_this_process
 from dsviz.grading.kit.explain import FailingRun
 from dsviz.grading.lab import Case, Cause, Failure, lab_named
-from dsviz.grading.run import judged
+from dsviz.grading.run import Runs, _first_violation, judged
 from dsviz.old_names import moved_from
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
@@ -39,6 +39,7 @@ def cause(question: FailingRun) -> Cause | None:
         scenario = replace(scenario, faults=question.faults, sync_ms=question.sync_ms)
         case = Case("", scenario, question.seed, waived=question.waived)
         trace, verdict = judged(check, case)
+        verdict = _first_violation(lab, check, case, trace, verdict, Runs())
     if verdict.sentence != question.sentence:
         return None
     failure = Failure(lab, check, question.hidden, question.position, case, trace, verdict)
