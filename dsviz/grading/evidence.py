@@ -59,14 +59,23 @@ def _sent_at(row: Row) -> float:
 
 
 def events_in_words(
-    scenario: Scenario, trace: Trace, verdict: Verdict, classes: Collection[str], outline: Outline
+    scenario: Scenario,
+    trace: Trace,
+    verdict: Verdict,
+    classes: Collection[str],
+    outline: Outline,
+    origin: Collection[int] = (),
 ) -> tuple[str, ...]:
-    """Return what the nodes of the student's `classes` did on the way to a violation."""
+    """Return what the nodes of the student's `classes` did on the way to a violation.
+
+    The events in `origin` are included, however early they were.
+    """
     kinds = {name: type(node).__name__ for name, node in scenario.nodes.items()}
     own = {name: kind for name, kind in kinds.items() if kind in classes}
     handled = {row[1]: row for row in trace.rows if row[3] in own and _handler(row)}
     chosen = _leading_to(trace, verdict, handled) or _last_active(trace, verdict, handled)
-    rows = [row for seq, row in handled.items() if seq in chosen][-MOST_EVENTS:]
+    chosen = {*origin, *[seq for seq in handled if seq in chosen][len(origin) - MOST_EVENTS :]}
+    rows = [row for seq, row in handled.items() if seq in chosen]
     return tuple(_event(trace, row, own[row[3]], outline) for row in rows)
 
 
@@ -89,6 +98,17 @@ def _leading_to(trace: Trace, verdict: Verdict, handled: dict[int, Row]) -> set[
             seq = causes[seq] if causes[seq] < seq else -1
         chosen.update(chain)
     return chosen
+
+
+def _ancestors(trace: Trace, events: Collection[int]) -> set[int]:
+    """Return these events, and all whose handling led to one of them."""
+    causes = {row[1]: row[7] for row in trace.rows}
+    found: set[int] = set()
+    for seq in events:
+        while seq in causes and seq not in found:
+            found.add(seq)
+            seq = causes[seq]
+    return found
 
 
 def _last_active(trace: Trace, verdict: Verdict, handled: dict[int, Row]) -> set[int]:

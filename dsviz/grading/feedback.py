@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 
+from dsviz.grading._origin import _Origin, _Rerun, _Search
 from dsviz.grading.evidence import as_sentence, events_in_words, faults_in_words
 from dsviz.grading.kit.explain import cause_in_another_process
 from dsviz.grading.lab import Cause, Classes, Failure, Mark
@@ -27,12 +28,14 @@ class Reporter:
         """Return a reporter for the cells that these classes were made from."""
         return cls(code_of_classes(classes))
 
-    def mark(self, failure: Failure) -> Mark:
-        """Return the mark of a check that failed."""
+    def mark(self, failure: Failure, rerun: _Rerun | None = None) -> Mark:
+        """Return the mark of a check that failed. Finding the failure's origin needs `rerun`."""
         lab, check, _, _, case, trace, verdict = failure
         facts, hint = lab.told(case, trace, verdict)
         violation = verdict.sentence.removesuffix(".") + (f", because {facts}." if facts else ".")
         cause, rule = self._cause(failure, with_difference=not facts), lab.rule(verdict)
+        outline = Outline(self._code)
+        origin = _Search(failure, outline, rerun).origin() if rerun else _Origin()
         report = Report(
             rule=rule.number if rule else None,
             title="a handler raised an exception"
@@ -41,9 +44,12 @@ class Reporter:
             violation=as_sentence(violation, trace),
             run=str(case),
             faults=faults_in_words(trace),
-            events=events_in_words(case.scenario, trace, verdict, check.needs, Outline(self._code)),
+            events=events_in_words(
+                case.scenario, trace, verdict, check.needs, outline, origin.events
+            ),
             cause=cause,
             hint=hint,
+            origin=origin.sentence,
         )
         broken = f"Rule {rule.number} is broken." if rule else ""
         sentence = " ".join(filter(None, (f"{case}: {violation}", broken, cause, hint)))

@@ -9,7 +9,8 @@ from typing import Any
 
 @dataclass(frozen=True)
 class Report:
-    """A counterexample in words. `cause` is empty unless an experiment established it."""
+    """A counterexample in words. `cause` and `origin` are empty unless an experiment
+    established them."""
 
     rule: int | None
     title: str  # of the property that was violated
@@ -19,6 +20,7 @@ class Report:
     events: tuple[str, ...]
     cause: str
     hint: str
+    origin: str = ""  # the event that caused the violation, which may be long before it
 
     @property
     def headline(self) -> str:
@@ -28,8 +30,9 @@ class Report:
     def sections(self) -> list[tuple[str, tuple[str, ...]]]:
         """Return each heading with its sentences."""
         faults = self.faults
+        happened = f"{self.violation} {self.origin}".rstrip()
         sections = [
-            (f"Rule {self.rule} is broken" if self.rule else "What went wrong", (self.violation,)),
+            (f"Rule {self.rule} is broken" if self.rule else "What went wrong", (happened,)),
             (f"Faults ({self.run})", faults or ("None are needed: it fails without any fault.",)),
             ("What your code did (lines count from the top of each cell)", self.events),
             ("Cause", (self.cause,)),

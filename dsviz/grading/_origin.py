@@ -1,0 +1,199 @@
+"""Finds the event that caused a failure, which may be long before its symptom.
+
+An event is named only if an experiment shows that the failure needs it: the shrunk run is repeated
+with one fault removed, weakened or narrowed to a single message. This needs no reference solution.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from itertools import chain
+from typing import NamedTuple
+
+from dsviz.check.random_search.reduce import without_idle_restarts
+from dsviz.check.verdict import Verdict
+from dsviz.grading.adversary import INSTANT
+from dsviz.grading.evidence import Row, _ancestors, _effects, _handler, _sent_at
+from dsviz.grading.lab import Failure
+from dsviz.grading.outline import Method, Outline
+from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Fault, Loss, Partition, Pause, PowerLoss
+
+_MOST_MESSAGES = 3  # that are tried for each fault, at one run each
+
+#: Repeats the failing run with other faults. Returns None if that run had to be stopped.
+_Rerun = Callable[[tuple[Fault, ...]], Verdict | None]
+
+
+class _Origin(NamedTuple):
+    """A sentence about the causing event, and the events whose handlers were involved in it."""
+
+    sentence: str = ""
+    events: tuple[int, ...] = ()
+
+
+class _Search:
+    """The experiments on one shrunk failure."""
+
+    def __init__(self, failure: Failure, outline: Outline, rerun: _Rerun) -> None:
+        self._trace, self._verdict = failure.trace, failure.verdict
+        self._outline, self._rerun = outline, rerun
+        kinds = {name: type(node).__name__ for name, node in failure.case.scenario.nodes.items()}
+        self._own = {name: kind for name, kind in kinds.items() if kind in failure.check.needs}
+        until = self._trace.duration if self._verdict.at is None else self._verdict.at
+        self._rows = [row for row in self._trace.rows if row[0] <= until]
+        self._by_seq = {row[1]: row for row in self._rows}
+        self._faults = sorted(self._trace.faults, key=lambda fault: fault.at)
+
+    def origin(self) -> _Origin:
+        """Return the most specific origin that an experiment confirms, or an empty one."""
+        found = chain(self._lost_writes(), self._late(), self._restarts(), self._lost_messages())
+        return next(found, _Origin())
+
+    def _with(self, fault: Fault, instead: tuple[Fault, ...]) -> Verdict | None:
+        faults = [new for one in self._trace.faults for new in (instead if one is fault else [one])]
+        return self._rerun(without_idle_restarts(faults))
+
+    def _passes(self, fault: Fault, *instead: Fault) -> bool:
+        verdict = self._with(fault, instead)
+        return verdict is not None and verdict.ok
+
+    def _fails_alike(self, fault: Fault, instead: Fault) -> bool:
+        verdict = self._with(fault, (instead,))
+        return verdict is not None and verdict.sentence == self._verdict.sentence
+
+    def _method(self, seq: int) -> Method | None:
+        row = self._by_seq.get(seq)
+        name = _handler(row) if row else None
+        if row is None or name is None or row[3] not in self._own:
+            return None
+        return self._outline.handler(self._own[row[3]], name)
+
+    def _in(self, seq: int) -> str:
+        method = self._method(seq)
+        return f" ({method})" if method else ""
+
+    def _stops(self) -> Iterator[tuple[Crash | PowerLoss, str, list[Row], list[Fault]]]:
+        """Yield each fault that stops a node of the student's: with that node, its events, and
+        what the fault does to other nodes."""
+        for fault in self._faults:
+            if isinstance(fault, Crash | PowerLoss):
+                for node in (name for name in fault.nodes if name in self._own):
+                    others = tuple(name for name in fault.nodes if name != node)
+                    rest: list[Fault] = []
+                    if others and isinstance(fault, PowerLoss):
+                        rest.append(replace(fault, targets=others))
+                    yield fault, node, [row for row in self._rows if row[3] == node], rest
+
+    def _lost_writes(self) -> Iterator[_Origin]:
+        """The run passes if a power failure is only a crash, which keeps the unsynced writes."""
+        for fault, node, rows, rest in self._stops():
+            lost = _unsynced(rows, fault.at)
+            if lost and self._passes(fault, Crash(node, fault.at), *rest):
+                time, _, _, _, _, file, _, cause = lost[0]
+                more = len(lost) - 1
+                later = {0: "", 1: " or one later write"}.get(more, f" or {more} later writes")
+                yield _Origin(
+                    f"{node} wrote “{file}” at {time:,.0f} ms{self._in(cause)}, but had not synced "
+                    f"it{later} when the power failed at {fault.at:,.0f} ms.",
+                    (cause,),
+                )
+
+    def _restarts(self) -> Iterator[_Origin]:
+        """The run passes if a node is unreachable for the same time, but keeps its memory."""
+        for fault, node, rows, rest in self._stops():
+            at = fault.at
+            start = next((row for row in rows if row[2] == "start" and row[0] > at), None)
+            if start is None:
+                continue
+            down = start[0] - at
+            if self._passes(fault, Pause(node, at, down), Partition(node, (), at, down), *rest):
+                wrote = any(row[2] == "write" and row[0] <= at for row in rows)
+                how = "crashed" if isinstance(fault, Crash) else "lost power"
+                yield _Origin(
+                    f"{node} {how} at {at:,.0f} ms, and restarted at {start[0]:,.0f} ms"
+                    f"{self._in(start[1])} with "
+                    f"{'only what was' if wrote else 'nothing'} on its disk.",
+                    (start[1],),
+                )
+
+    def _late(self) -> Iterator[_Origin]:
+        """The run passes without a delay or duplication, and fails if it hits just one message."""
+        arrived = [row for row in self._rows if row[2] == "deliver" and row[3] in self._own]
+        first = {row[5].id: row for row in reversed(arrived)}
+        for fault in self._faults:
+            if isinstance(fault, Delay):
+                hit, fate = arrived, "was delayed until"
+            elif isinstance(fault, Duplicate):
+                hit = [row for row in arrived if first[row[5].id] is not row]
+                fate = "arrived a second time at"
+            else:
+                continue
+            row = self._needed_message(fault, hit)
+            if row is None:
+                continue
+            time, seq, _, node, src, message, sent, _ = row
+            effects = [*_effects(self._trace, seq, self._own[node], None, self._outline)]
+            did = " and ".join(effects[:2]) or "handled it"
+            yield _Origin(
+                f"The “{message.kind}” that {src} sent to {node} at {sent:,.0f} ms {fate} "
+                f"{time:,.0f} ms, when {node}{self._in(seq)} {did}.",
+                (seq,),
+            )
+
+    def _lost_messages(self) -> Iterator[_Origin]:
+        """The run passes without a lossy or cut link, and fails if it drops just one message."""
+        lost = [row for row in self._rows if row[2] == "drop" and row[6][1] != "node down"]
+        for fault in self._faults:
+            lossy = isinstance(fault, Cut | Loss | Partition)
+            if lossy and (row := self._needed_message(fault, lost)):
+                yield _Origin(
+                    f"The “{row[5].kind}” that {row[4]} sent to {row[3]} at "
+                    f"{_sent_at(row):,.0f} ms{self._in(row[7])} was lost.",
+                    (row[7],),
+                )
+
+    def _needed_message(self, fault: Fault, rows: list[Row]) -> Row | None:
+        """Return the one of these messages for which the failure needs a link fault."""
+        groups: dict[tuple[str, str, float], list[Row]] = {}  # a fault cannot tell these apart
+        for row in rows:
+            src, dst, at = row[4], row[3], _sent_at(row)
+            on_link = getattr(fault, "src", None) in (src, None)
+            on_link &= getattr(fault, "dst", None) in (dst, None)
+            if on_link and fault.at <= at and (fault.ends is None or at < fault.ends):
+                groups.setdefault((src, dst, at), []).append(row)
+        leading = _ancestors(self._trace, self._verdict.events)
+        alone = [group[0] for group in groups.values() if len(group) == 1]
+        tried = sorted(alone, key=lambda row: row[1] not in leading)[:_MOST_MESSAGES]
+        if not tried or not self._passes(fault):
+            return None
+        return next((row for row in tried if self._fails_alike(fault, _aimed_at(row, fault))), None)
+
+
+def _aimed_at(row: Row, fault: Fault) -> Fault:
+    """Return a fault that does the same to this message, and nothing to others."""
+    src, dst, at = row[4], row[3], _sent_at(row)
+    if isinstance(fault, Delay):
+        return replace(fault, src=src, dst=dst, at=at, duration=INSTANT)
+    if isinstance(fault, Duplicate):
+        return Duplicate(1.0, src, dst, at, INSTANT)
+    return Cut(src, dst, at, INSTANT)
+
+
+def _unsynced(rows: list[Row], at: float) -> list[Row]:
+    """Return the writes among a node's `rows` that a power failure at this time undid.
+
+    Returns none if their number is not the one that the disk reports, as after a failed sync.
+    """
+    pending: list[Row] = []
+    for row in rows:
+        if row[2] == "write":
+            pending.append(row)
+        elif row[2] == "synced":
+            files = row[6].split(", ") if row[6] else None
+            pending = [w for w in pending if w[1] > row[1] or (files and w[5] not in files)]
+        elif row[2] == "undone":
+            if row[0] == at:
+                return pending if len(pending) == row[5] else []
+            pending = []
+    return []
