@@ -17,11 +17,22 @@ from dsviz.grading.adversary import INSTANT
 from dsviz.grading.evidence import Row, _ancestors, _effects, _handler, _sent_at
 from dsviz.grading.lab import Failure
 from dsviz.grading.outline import Method, Outline
-from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Fault, Loss, Partition, Pause, PowerLoss
+from dsviz.sim.faults import (
+    Crash,
+    Cut,
+    Delay,
+    Duplicate,
+    Fault,
+    Loss,
+    Partition,
+    Pause,
+    PowerLoss,
+    Restart,
+)
 
 _MOST_MESSAGES = 3  # that are tried for each fault, at one run each
 
-#: Repeats the failing run with other faults. Returns None if that run had to be stopped.
+#: Repeats the failing run with other faults. Returns the violated property's verdict, if any.
 _Rerun = Callable[[tuple[Fault, ...]], Verdict | None]
 
 
@@ -44,6 +55,7 @@ class _Search:
         self._rows = [row for row in self._trace.rows if row[0] <= until]
         self._by_seq = {row[1]: row for row in self._rows}
         self._faults = sorted(self._trace.faults, key=lambda fault: fault.at)
+        self._several = sum(not isinstance(one, Restart) for one in self._faults) > 1
 
     def origin(self) -> _Origin:
         """Return the most specific origin that an experiment confirms, or an empty one."""
@@ -104,11 +116,11 @@ class _Search:
         for fault, node, rows, rest in self._stops():
             at = fault.at
             start = next((row for row in rows if row[2] == "start" and row[0] > at), None)
-            if start is None:
+            wrote = any(row[2] == "write" and row[0] <= at for row in rows)
+            if start is None or (wrote and self._several):  # another fault may say more
                 continue
             down = start[0] - at
             if self._passes(fault, Pause(node, at, down), Partition(node, (), at, down), *rest):
-                wrote = any(row[2] == "write" and row[0] <= at for row in rows)
                 how = "crashed" if isinstance(fault, Crash) else "lost power"
                 yield _Origin(
                     f"{node} {how} at {at:,.0f} ms, and restarted at {start[0]:,.0f} ms"
@@ -154,7 +166,11 @@ class _Search:
                 )
 
     def _needed_message(self, fault: Fault, rows: list[Row]) -> Row | None:
-        """Return the one of these messages for which the failure needs a link fault."""
+        """Return the one of these messages for which the failure needs a link fault.
+
+        Among several faults, this one may only set the stage. Its message must then lead to the
+        violation, or change the receiver's disk.
+        """
         groups: dict[tuple[str, str, float], list[Row]] = {}  # a fault cannot tell these apart
         for row in rows:
             src, dst, at = row[4], row[3], _sent_at(row)
@@ -164,6 +180,9 @@ class _Search:
                 groups.setdefault((src, dst, at), []).append(row)
         leading = _ancestors(self._trace, self._verdict.events)
         alone = [group[0] for group in groups.values() if len(group) == 1]
+        if self._several:
+            acted = leading | {row[7] for row in self._rows if row[2] == "write"}
+            alone = [row for row in alone if row[1] in acted]
         tried = sorted(alone, key=lambda row: row[1] not in leading)[:_MOST_MESSAGES]
         if not tried or not self._passes(fault):
             return None
@@ -190,8 +209,10 @@ def _unsynced(rows: list[Row], at: float) -> list[Row]:
         if row[2] == "write":
             pending.append(row)
         elif row[2] == "synced":
-            files = row[6].split(", ") if row[6] else None
-            pending = [w for w in pending if w[1] > row[1] or (files and w[5] not in files)]
+            everything = not row[6] or row[5] == len(pending)  # a rename is noted by its old name
+            covered = [write for write in pending if everything or write[5] in row[6].split(", ")]
+            done = {write[1] for write in covered[: row[5]]}
+            pending = [write for write in pending if write[1] not in done]
         elif row[2] == "undone":
             if row[0] == at:
                 return pending if len(pending) == row[5] else []
