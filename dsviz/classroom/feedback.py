@@ -15,7 +15,7 @@ from typing import Any
 from dsviz.draw.columns import as_json
 from dsviz.draw.export import PLAYER_STYLES, payload, player_script
 from dsviz.draw.theme import TOKENS
-from dsviz.grading.lab import SAME_RUN, Mark, Result, sentences
+from dsviz.grading.lab import Mark, Result, _adjustment, _finding, _shows_report, sentences
 from dsviz.grading.report import Report
 
 WIDGETS = Path(__file__).parent.parent / "widgets"
@@ -170,24 +170,24 @@ def _run(mark: Mark) -> dict[str, Any]:
 def _played(marks: Sequence[Mark]) -> list[Mark]:
     """Return the marks whose counterexamples are played: several may tell of the same one."""
     first = {
-        mark.sentence: mark
+        _finding(mark): mark
         for mark in reversed(marks)
         if mark.trace is not None and len(mark.trace.rows) <= MOST_EVENTS
     }
-    return [mark for mark in marks if first.get(mark.sentence) is mark]
+    return [mark for mark in marks if first.get(_finding(mark)) is mark]
 
 
 def _row(played: Sequence[Mark], mark: Mark, sentence: str) -> str:
     kind, sign, said = ("yes", "✓", "passed") if mark.ok else ("no", "✗", "failed")
     link = ""
     for number, shown in enumerate(played):
-        if mark.sentence == shown.sentence:
+        if _finding(mark) == _finding(shown):
             link = f' <a href="#run-{number}">Replay</a>'
     why = f"{escape(sentence.removesuffix(mark.advice))}{link}"
     if mark.advice and sentence.endswith(mark.advice):
         why += f'<span class="advice">{escape(mark.advice)}</span>'
-    if mark.report is not None and not sentence.startswith(SAME_RUN):
-        why = _report(mark.report) + link
+    if mark.report is not None and _shows_report(mark, sentence):
+        why = _report(mark.report) + link + escape(_adjustment(mark))
     return (
         f'<li class="{kind}"><span class="sign" role="img" aria-label="{said}">{sign}</span>'
         f'<span class="name">{escape(mark.title)}</span>'

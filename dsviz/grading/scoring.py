@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from dsviz.grading.lab import Check, Lab, Mark, Result, passing
+from dsviz.grading.lab import Check, Lab, Mark, Result, _adjustment, passing
 
 
 def scored(
@@ -51,10 +51,14 @@ def _worth(finished: int, steps: int, most: int) -> int:
 
 
 def _adjusted(marks: list[Mark], points: int) -> list[Mark]:
-    """Add points to the first marks that lack some, or take them from the first that have some."""
+    """Add points to the first marks that lack some, or take them from the first that have some.
+
+    Each mark that changes says why at the end of its sentence.
+    """
     changed = []
     for mark in marks:
         change = max(-mark.points, min(points, mark.max - mark.points))
-        changed.append(replace(mark, points=mark.points + change, adjusted=mark.adjusted + change))
+        new = replace(mark, points=mark.points + change, adjusted=mark.adjusted + change)
+        changed.append(replace(new, sentence=mark.sentence + _adjustment(new)) if change else mark)
         points -= change
     return changed
