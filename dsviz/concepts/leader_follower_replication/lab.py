@@ -170,6 +170,11 @@ RULES = {
     ),
     invariants.SAVED: Rule(2, "If the power fails just after this message, what is on the disk?"),
     invariants.REPLICATED: Rule(2, "Which entries does the follower's reply cover?"),
+    invariants.REPLACED: Rule(
+        2,
+        "When a server becomes the leader again, what should happen to the writes that were still "
+        "waiting in its earlier epoch?",
+    ),
     invariants.KEPT: Rule(3, "Did the leader have a different entry at that position?"),
     invariants.CURRENT: Rule(
         4,

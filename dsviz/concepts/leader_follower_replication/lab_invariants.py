@@ -15,6 +15,7 @@ from dsviz.trace import Message, Trace
 MATCHING = "a follower acknowledges only matching entries"
 SAVED = "entries are saved before they are announced"
 REPLICATED = "ok waits for a follower"
+REPLACED = "ok is only for entries that are still in the log"
 KEPT = "only conflicting entries are removed"
 CURRENT = "older epochs are ignored"
 
@@ -134,6 +135,9 @@ class _Cluster:
         if entry and epoch is not None and epoch < entry[1]:
             said += f" in epoch {entry[1]}, because of a “have” from epoch {epoch}"
             return step.violation(CURRENT, said)
+        if entry and epoch and self.logs[epoch].get(entry[0], entry[1]) != entry[1]:
+            said += f" in epoch {epoch}, although it had stored that write in epoch {entry[1]}"
+            return step.violation(REPLACED, f"{said}, and another entry has replaced it since")
         return step.violation(REPLICATED, f"{said}, before any follower had confirmed it")
 
     def _shows(self, step: Step) -> Verdict | None:

@@ -11,6 +11,7 @@ from itertools import islice
 from pathlib import Path
 
 from dsviz.concepts.consumer_groups.lab import attacks, cases
+from dsviz.concepts.consumer_groups.lab.coordinator_cases import _dies_after_joining
 from dsviz.concepts.consumer_groups.lab.dealing import dealt_well
 from dsviz.concepts.consumer_groups.lab.hints import HINTS
 from dsviz.concepts.consumer_groups.lab.invariants import SAVED
@@ -87,6 +88,12 @@ def _at_first(*families: Family):
             yield from family(classes, seeds[0])
 
     return chosen
+
+
+def _progress(classes: Classes, seeds: Seeds) -> Iterator[Case]:
+    """The last case is not in `live_cases`, because the hidden check draws from those by lot."""
+    yield from cases.live_cases(classes, seeds[0])
+    yield _dies_after_joining(classes, seeds[0])
 
 
 def _hidden(classes: Classes, seeds: Seeds) -> Iterator[Case]:
@@ -192,7 +199,7 @@ LAB = Lab(
             "every partition goes on",
             1,
             WORKED_ON,
-            _at_first(cases.live_cases),
+            _progress,
             GROUP,
             label="every partition makes progress",
             fixed_seeds=True,

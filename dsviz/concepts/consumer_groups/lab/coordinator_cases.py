@@ -42,6 +42,15 @@ def crash(classes: Classes, seed: int) -> Case:
     return Case(name, coordinated(classes, name, partners(4), at + AFTER, Crash("c2", at=at)), seed)
 
 
+def _dies_after_joining(classes: Classes, seed: int) -> Case:
+    """A member dies before its first heartbeat."""
+    members = partners(3)
+    members["c4"] = Partner(starts=CHANGE)
+    at = CHANGE + 100 + seed % 5 * 100
+    name = "c4 crashes before its first heartbeat"
+    return Case(name, coordinated(classes, name, members, at + AFTER, Crash("c4", at=at)), seed)
+
+
 def zombie(classes: Classes, seed: int) -> Case:
     """A member stands still for longer than a session, and wakes up with old positions."""
     at, still = CHANGE + seed % 10 * 50, 7000.0 + seed % 4 * 500

@@ -73,6 +73,7 @@ HINTS: tuple[Hint, ...] = (
     coordinator.announced_early,
     coordinator.counts_anew,
     coordinator.old_confirmation,
+    coordinator._no_session,
     coordinator.evicted_alive,
     coordinator.given_away,
     coordinator.two_at_work,

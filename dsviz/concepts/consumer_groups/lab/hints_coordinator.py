@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consumer_groups.lab.facts import Story, hint
+from dsviz.concepts.consumer_groups.lab.nodes import SESSION
 from dsviz.concepts.consumer_groups.lab.story import Act, Book, partitions_of
 
 # Generations ----------------------------------------------------------------------------------
@@ -80,6 +81,29 @@ def old_confirmation(story: Story, verdict: Verdict) -> str | None:
                 f"{holder}'s confirmation from generation {act.msg.generation} came at "
                 f"{act.time:,.0f} ms, and in generation {newest} it had been given p{p} again"
             )
+    return None
+
+
+@hint(
+    "a join starts no session",
+    "A member can crash or stay silent right after it joins. When does its session timeout start?",
+    "one owner",
+    "served",
+)
+def _no_session(story: Story, verdict: Verdict) -> str | None:
+    """A member whose last message was its join was removed too early, or never."""
+    book = story.book
+    silent = {m: at for m, at in book.joined.items() if m in book.members and book.heard[m] == at}
+    if verdict.check == "one owner":
+        robbed = _robbed(story, verdict)
+        assigns = story.found("sent", "assign", story.at, story.at + 1)
+        if not robbed or robbed[1] not in silent or any(a.msg.dst == robbed[1] for a in assigns):
+            return None
+        return f"{robbed[1]} was removed although it had joined at {silent[robbed[1]]:,.0f} ms"
+    for member, at in silent.items():
+        stays = member in book.shares.get(book.newest, {}) and book.silent(member, story.at)
+        if stays and not story.found("sent", "revoke", at + SESSION):
+            return f"{member} has sent nothing since it joined at {at:,.0f} ms, but was not removed"
     return None
 
 
