@@ -139,5 +139,5 @@ def _compared(failure: Failure, swap: Swap, small: Case, cured: Trace) -> Cure:
         return plain(bounded(replace(scenario, faults=()), small.seed)[0])
 
     failed, cured = plain(failure.trace), plain(cured)
-    words = difference(failed, cured, calm, written, failure.verdict.operations)
+    words = difference(failed, cured, calm, written, failure.verdict.operations, failure.verdict)
     return Cure(swap, first_difference(failed, cured, written), words)

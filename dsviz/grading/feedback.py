@@ -67,7 +67,7 @@ class Reporter:
             return ""
         text = _in_words(cause)
         if cause.difference and with_difference:
-            text += f" The two runs first differ here: {cause.difference}."
+            text += f" The two runs differ here: {cause.difference}."
         return text
 
 

@@ -7,11 +7,14 @@ Both do the same up to a cause. Nobody has to foresee it.
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from itertools import zip_longest
 from typing import Any, NamedTuple
 
+from dsviz.check.verdict import Verdict
 from dsviz.check.words import shown
+from dsviz.grading.evidence import _ancestors
 from dsviz.grading.kit.answers import answered_otherwise
-from dsviz.grading.kit.deeds import Act, Deed, Key, deeds, numbers_of_messages, sent, text
+from dsviz.grading.kit.deeds import SENT, Act, Deed, Key, deeds, numbers_of_messages, sent, text
 from dsviz.trace import Trace
 
 Deeds = Mapping[Key, Deed]
@@ -32,18 +35,22 @@ def difference(
     calm: Callable[[], Trace],
     nodes: Collection[str],
     operations: Collection[int],
+    verdict: Verdict | None = None,
 ) -> str:
     """Say where a run parts from that of a right answer; empty when they cannot be compared.
 
     `calm` returns the run of a right answer in which nothing goes wrong: there it gets to do what
     here it may only have been waiting for. `operations` are those that broke the promise.
+    With the `verdict` on `mine`, a difference is only told if the violation depends on it.
     """
     said, known = _vocabulary(mine, nodes), _vocabulary(right, nodes)
     if 2 * len(said - known) > len(said):
-        return answered_otherwise(mine, right, nodes)
+        return "" if verdict else answered_otherwise(mine, right, nodes)
     passing = numbers_of_messages(nodes, mine, right)
     ours, theirs = deeds(mine, nodes, passing), deeds(right, nodes, passing)
-    found = sorted(_partings(ours, theirs), key=_tidies_its_disk)
+    found: Iterable[Parting] = sorted(_partings(ours, theirs), key=_tidies_its_disk)
+    if verdict:
+        found = _decisive(mine, right, verdict, ours, theirs)
     parting = _leading_to(mine, operations, ours, theirs) or next(iter(found), None)
     if parting is None:
         return ""
@@ -67,6 +74,44 @@ def _partings(ours: Deeds, theirs: Deeds) -> Iterator[Parting]:
             yield Parting(deed, more[0], next(filter(more[0].like, less), _first(less)))
         elif less:
             yield Parting(deed, None, less[0])
+
+
+def _decisive(
+    mine: Trace, right: Trace, verdict: Verdict, ours: Deeds, theirs: Deeds
+) -> Iterator[Parting]:
+    """Yield the differences that a violation depends on. Any other may be a matter of design.
+
+    At the first event that the runs handle differently, that is a message which leads to the
+    violation, a missing one which completes the failed operation in the correct run, or a missing
+    write or sync in the violating handler. Later, it is only a message of the violating handler.
+    """
+    leading = _messages_before(mine, verdict.events)
+    done = [row[1] for row in right.rows if row[2] == "ok" and row[5]["op"] in verdict.operations]
+    completing = _messages_before(right, done)
+    alike = True  # until this event
+    for (key, deed), other in zip_longest(ours.items(), list(theirs)[: len(ours)]):
+        first, violates = alike and key == other, deed.seq in verdict.events
+        alike = first and deed.acts == theirs[key].acts
+        if key not in theirs or not (first or violates):
+            continue
+        more = [act for act in deed.acts if act not in theirs[key].acts]
+        less = [act for act in theirs[key].acts if act not in deed.acts]
+        told = [act for act in more if act.verb == "told"]
+        for act in told:
+            if (deed.seq, act.whom, act.kind) in leading or (violates and len(told) == 1):
+                instead = [one for one in less if one.whom == act.whom]
+                yield Parting(deed, act, next(filter(act.like, less), _first(instead)))
+        for act in less if first and not more else ():
+            completes = (theirs[key].seq, act.whom, act.kind) in completing
+            if completes or (violates and all(one.verb != "told" for one in less)):
+                yield Parting(deed, None, act)
+
+
+def _messages_before(trace: Trace, events: Collection[int]) -> set[tuple[int, str, str]]:
+    """Return the messages that led to these events, as (sender's event, receiver, kind)."""
+    before = _ancestors(trace, events)
+    rows = (row for row in trace.rows if row[2] in SENT and row[1] in before)
+    return {(row[7], row[3], row[5].kind) for row in rows}
 
 
 def _tidies_its_disk(parting: Parting) -> bool:
@@ -123,6 +168,8 @@ def _told(parting: Parting, ours: Deeds, others: Others) -> str:
         return f"{upon}; a correct solution then {right}, but yours did not"
     if right is not None and act.like(right):
         return f"{upon} and sent “{act.kind}” to {act.whom} with {_change(act.body, right.body)}"
+    if right is not None and right.asked == act.asked is not None:  # another reply to that request
+        return f"{upon} and {act}; a correct solution {right} instead"
     waits = next(filter(None, (_awaited(deed, act, ours, theirs()) for theirs in others)), "")
     if not waits and right is not None and right.whom == act.whom:
         return f"{upon} and {act}; a correct solution {right} instead"
@@ -133,13 +180,15 @@ def _awaited(deed: Deed, act: Act, ours: Deeds, theirs: Deeds) -> str:
     """Say what a right answer waits for before it tells the same; empty if it never does."""
     for other in theirs.values() if act.verb == "told" else ():
         for same in other.acts if other.node == deed.node else ():
-            if same != act and not (act.like(same) and act.asked == same.asked is not None):
+            if act.asked != same.asked or not (same == act or (act.like(same) and act.asked)):
+                continue
+            if other.time < deed.time and other.name == deed.name:
                 continue
             known = _heard_since(ours, deed, act, other.name)
             missed = [n for n in _heard_since(theirs, other, same, other.name) if n not in known]
             if missed:
                 return f"first waits for “{other.name}” from {' and '.join(missed)}"
-            if other.upon() != deed.upon():
+            if other.upon(detail=False) != deed.upon(detail=False):
                 return f"waits until it has {other.upon()}"
     return ""
 
