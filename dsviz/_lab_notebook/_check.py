@@ -105,7 +105,7 @@ def _player(
 ) -> Player | None:
     """Return a player of the first failing run, or of the first run if all of them passed."""
     for mark in marks:
-        if mark.counterexample is not None:
+        if mark.counterexample is not None and practice._can_be_played(mark):
             return player_of(mark.counterexample, at=(mark.verdict and mark.verdict.at) or None)
     if not classes or not all(mark.holds for mark in marks):
         return None

@@ -90,8 +90,8 @@ def _failure(title: str, mark: Mark) -> Outcome:
     report = mark.report
     if report is None:
         return Outcome("failed", title, (_capitalized(mark.sentence),))
-    said = tuple(filter(None, (report.violation, getattr(report, "origin", ""), report.hint)))
-    details = [(h, lines) for h, lines in report.sections() if not set(lines) <= set(said)]
+    said = tuple(filter(None, (report.violation, report.origin, report.hint)))
+    details = [(name, lines) for name, lines in report.sections()[1:] if name != "Hint"]
     note = f"This breaks rule {report.rule}." if report.rule else ""
     return Outcome("failed", title, said, details=tuple(details), note=note)
 

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from dsviz.authoring import (
+    _labs,
     anatomy,
     dives,
     figures,
@@ -65,10 +66,9 @@ def main(slugs: list[str]) -> int:
         bad += len(found)
         for text in found:
             print(f"{slug}: {text}")
-    if not slugs:
-        deep = list(dives.problems())
-        bad += len(deep)
-        print(*deep, sep="\n", end="\n" if deep else "")
+    others = [*_labs.problems(slugs), *(() if slugs else dives.problems())]
+    bad += len(others)
+    print(*others, sep="\n", end="\n" if others else "")
     count = len(slugs or all_slugs())
     print(f"{count} lesson{'s' * (count != 1)}, {len(RULES) + 1} rules, {bad or 'no'} problems")
     return 1 if bad else 0

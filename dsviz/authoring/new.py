@@ -24,8 +24,13 @@ from dsviz.authoring.recordings import TAG as NOT_COMPARED_TAG
 from dsviz.concepts import name_of
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
+from dsviz.grading._guide import VERSION
 
 TEMPLATES = Path(__file__).with_name("templates")
+_LAB_FILES = (
+    "__init__.py", "_cluster.py", "_properties.py", "_situations.py", "_steps.py", "_demo.py",
+    "steps.toml",
+)  # fmt: skip
 SLUG = re.compile(r"\d\d-[a-z][a-z0-9]*(-[a-z0-9]+)*")
 
 
@@ -41,7 +46,7 @@ def places(slug: str) -> dict[str, str]:
         "missions.py.txt": f"{concept}/missions.py",
         "test_nodes.py.txt": f"{tests}/test_nodes.py",
         "lab.ipynb.txt": f"solutions/{slug}/{slug}.ipynb",
-        "lab.py.txt": f"{concept}/lab.py",
+        **{f"lab/{name}.txt": f"{concept}/lab/{name}" for name in _LAB_FILES},
         "test_lab.py.txt": f"{tests}/test_lab.py",
         "wrong.toml.txt": f"{tests}/wrong.toml",
     }
@@ -70,7 +75,8 @@ def new(slug: str, root: Path = ROOT) -> list[Path]:
         text = Template((TEMPLATES / template).read_text(encoding="utf-8")).substitute(words)
         path.parent.mkdir(parents=True, exist_ok=True)
         if path.suffix == ".ipynb":
-            own = {"lesson": slug} if template == "lesson.ipynb.txt" else {"lab": slug}
+            is_lesson = template == "lesson.ipynb.txt"
+            own = {"lesson": slug} if is_lesson else {"lab": slug, "version": VERSION}
             nbformat.write(_notebook(text, own), path)
         else:
             path.write_text(text, encoding="utf-8")
@@ -103,7 +109,7 @@ def _notebook(text: str, own: dict[str, Any]) -> nbformat.NotebookNode:
     """Make a notebook of text in which ``%% kind id option`` begins a cell."""
     made = nbformat.v4.new_notebook()
     made.metadata["dsviz"] = own
-    for part in text.split("%% ")[1:]:
+    for part in re.split(r"(?m)^%% ", text)[1:]:
         head, _, source = part.partition("\n")
         kind, id, *options = head.split()
         cell = getattr(nbformat.v4, f"new_{kind}_cell")(source.strip("\n"))
@@ -143,15 +149,15 @@ def main(arguments: list[str]) -> int:
     except DsvizError as error:
         print(error, file=sys.stderr)
         return 1
+    from dsviz.grading.release import pack, release
+
+    pack()  # the lab's notebook opens with a recording of its solution
     for path in made:
         print(path.relative_to(ROOT))
         if path.suffix == ".ipynb":
             execute(path)
             shipped.record([path])
-    from dsviz.grading.release import pack, release
-
     shipped.record(release(ROOT / "solutions", ROOT / "labs"))
-    pack()
     print(f"labs/{slug}/{slug}.ipynb\n\nNow write it: `make lint` lists what is left.")
     return 0
 

@@ -264,6 +264,17 @@ def _parser() -> argparse.ArgumentParser:
         ),
     )
     package.add_argument("folder", type=Path, metavar="DIR", help="where to write the wheel")
+    package.add_argument(
+        "--hints",
+        type=int,
+        choices=range(4),
+        default=2,
+        help="how many hints each step of a lab keeps: a question, the approach, and an outline "
+        "(default: 2)",
+    )
+    package.add_argument(
+        "--solutions", action="store_true", help="let students see the solution of each step"
+    )
     package.set_defaults(run=_student_package)
 
     slides = commands.add_parser(
@@ -422,7 +433,7 @@ def _classroom(args: argparse.Namespace) -> int:
 def _student_package(args: argparse.Namespace) -> int:
     from dsviz.student_package import build_student_package
 
-    print(build_student_package(args.folder))
+    print(build_student_package(args.folder, args.hints, args.solutions))
     return 0
 
 

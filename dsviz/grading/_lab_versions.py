@@ -10,6 +10,7 @@ from typing import Any
 
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
+from dsviz.grading._guide import VERSION
 from dsviz.grading._old_messages import Table, in_old_words, translated, translating
 from dsviz.grading.lab import Case, Check, Classes, Hint, Lab, Property
 from dsviz.sim.scenario import Scenario
@@ -110,7 +111,7 @@ def with_classes_named(check: Check, names: Mapping[str, str]) -> Check:
 
 def version_of(lab: Lab) -> int:
     """Return the version of the notebooks that a lab grades."""
-    return 1 if lab._guide is None else 2
+    return 1 if lab._guide is None else VERSION
 
 
 def in_version(lab: Lab, version: Any) -> Lab:

@@ -55,8 +55,14 @@ def check(
         _say(table(marks), all(mark.ok for mark in marks))
     if refused is None and step is None and any(isinstance(item, type) for item in work):
         print("\n" + _summary(chosen, marks))
-    shown = next((mark for mark in marks if mark.counterexample), None)
+    shown = next(filter(_can_be_played, marks), None)
     return None if shown is None or play is None else _played(shown, play)
+
+
+def _can_be_played(mark: Mark) -> bool:
+    """Whether a mark has a failing run that ends: a player would never finish an endless loop."""
+    endless = mark.verdict is not None and mark.verdict.check == "comes to rest"
+    return mark.counterexample is not None and not endless
 
 
 def _refused(

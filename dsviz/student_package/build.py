@@ -5,19 +5,23 @@ from __future__ import annotations
 import tempfile
 from pathlib import Path
 
+from dsviz._steps import HINTS
 from dsviz.commands.course import require_full_package
 from dsviz.errors import DsvizError
 from dsviz.student_package.contents import student_files
 from dsviz.student_package.wheel import FILENAME, wheel_of
 
 
-def build_student_package(folder: Path) -> str:
+def build_student_package(folder: Path, hints: int = 2, solutions: bool = False) -> str:
     """Write the student wheel into a folder, replacing an earlier build; return what to do next.
 
+    Each step of a lab keeps its first `hints`, from 0 to 3, and its solution with `solutions`.
     Raises DsvizError, and writes nothing, if a solution or an answer could not be hidden.
     """
     require_full_package("building a student package")
-    wheel, path = wheel_of(student_files()), folder / FILENAME
+    if hints not in range(len(HINTS) + 1):
+        raise DsvizError(f"hints={hints!r} must be a number from 0 to {len(HINTS)}")
+    wheel, path = wheel_of(student_files(hints, solutions)), folder / FILENAME
     try:
         folder.mkdir(parents=True, exist_ok=True)
         # An interrupted build must not leave half a wheel behind.
@@ -29,7 +33,9 @@ def build_student_package(folder: Path) -> str:
         raise DsvizError(
             f"cannot write {path} ({error.strerror}); choose a folder that you can write to"
         ) from None
+    lacks = "no readable answers" if solutions else "no solutions or readable answers"
     return (
-        f"Wrote {path}, which has the lessons and labs but no solutions or readable answers. "
+        f"Wrote {path}, which has the lessons and labs but {lacks}. Each step of a lab has {hints} "
+        f"of its {len(HINTS)} hints{' and its solution' if solutions else ''}. "
         f"Students install it with `python -m pip install {FILENAME}`."
     )

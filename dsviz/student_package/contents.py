@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import io
+import json
 from pathlib import Path
 from zipfile import ZipFile, ZipInfo
 
-from dsviz import __version__, shipped
+from dsviz import __version__, _steps, shipped
 from dsviz.commands.course import PACKAGE, STUDENT, notebooks_of
 from dsviz.errors import DsvizError
 from dsviz.grading import places
+from dsviz.grading._lab_versions import ARCHIVE
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Lab, all_labs
 from dsviz.student_package.declarations import sealed_sources
@@ -19,14 +21,20 @@ LEFT_OUT = ("notebooks", "withdrawn")  # withdrawn code includes part of a solut
 KNOWN_SUFFIXES = (".py", ".js", ".css", ".html", ".j2", ".json", ".jsonl", ".toml", ".txt")
 
 
-def student_files() -> dict[str, bytes]:
-    """Return the content of each file below ``dsviz/`` in the student package, by its path."""
+def student_files(hints: int = 2, solutions: bool = False) -> dict[str, bytes]:
+    """Return the content of each file below ``dsviz/`` in the student package, by its path.
+
+    Each step of a lab keeps its first `hints`, and its solution only with `solutions`.
+    """
     labs = all_labs().values()
-    archives = {packed.place(lab.slug).resolve(): lab for lab in labs}
+    folders = {places.folder_of(lab.slug).resolve(): lab for lab in labs}
     files = {}
     for path in _package_files():
-        if path in archives:
-            files[_name(path)] = _given_only(archives[path])
+        if path.parent in folders and path.name in ("cells.zip", ARCHIVE):
+            whole = solutions and path.name != ARCHIVE and folders[path.parent]._guide is not None
+            files[_name(path)] = path.read_bytes() if whole else _given_only(path)
+        elif path.parent.parent in folders and path == path.parent.parent / _steps.FILE:
+            files[_name(path)] = _with_hints(folders[path.parent.parent], hints)
         elif path.suffix in KNOWN_SUFFIXES:
             files[_name(path)] = path.read_bytes()
         else:
@@ -60,11 +68,22 @@ def _package_files() -> list[Path]:
     return found
 
 
-def _given_only(lab: Lab) -> bytes:
+def _with_hints(lab: Lab, count: int) -> bytes:
+    """Return a ``steps.toml`` with only the first hints of each step, and no comments."""
+    lines = []
+    for step in _steps.steps_of(lab.slug):
+        values = {"title": step.title, "classes": step.classes, "passed": step.passed}
+        values |= zip(_steps.HINTS, step.hints[:count], strict=False)
+        lines.append(f"[{step.id}]")
+        lines += [f"{key} = {json.dumps(one, ensure_ascii=False)}" for key, one in values.items()]
+    return "\n".join([*lines, ""]).encode()
+
+
+def _given_only(archive_path: Path) -> bytes:
     """Return a ``cells.zip`` with only the code that the lab's notebook gives to students."""
     made = io.BytesIO()
     with ZipFile(made, "w") as archive:
-        for name, source in packed.read(packed.place(lab.slug), "given").items():
+        for name, source in packed.read(archive_path, "given").items():
             archive.writestr(ZipInfo(name), source)
     return made.getvalue()
 

@@ -61,12 +61,12 @@ def in_the_docs(text: str) -> str:
 
 def test_the_docs_show_the_lab_as_it_begins(tmp_path):
     new(SLUG, tmp_path)
-    made = (tmp_path / places(SLUG)["lab.py.txt"]).read_text("utf-8")
-    heading, rest = made.split("\n\nNot yet written", 1)
-    begun = heading + '"""\n' + rest.split('"""\n', 1)[1]
+    files = (places(SLUG)[f"lab/{name}.py.txt"] for name in ("_situations", "_steps"))
+    made = [(tmp_path / file).read_text("utf-8") for file in files]
+    begun = "\n".join(text.rpartition(" import ")[2].partition("\n\n")[2] for text in made)
     page = (ROOT / "docs" / "labs.md").read_text("utf-8")
     assert in_the_docs(page) == begun
-    assert in_the_docs(page.replace("KEEPS", "KEPT")) != begun
+    assert in_the_docs(page.replace("GRADED", "MARKED")) != begun
 
 
 @pytest.mark.parametrize("template", places(SLUG))

@@ -6,6 +6,7 @@ import os
 import re
 import subprocess
 import sys
+import zipfile
 from html import unescape
 
 import pytest
@@ -94,3 +95,19 @@ def test_from_an_empty_folder_to_exported_marks(tmp_path):
     assert {r["student"]: r["points"] for r in rows if r["lab"] == SLUG} == {
         student: points for student, points in deserved.items() if student != "dan"
     }
+
+
+def test_old_and_new_notebooks_of_a_lab_are_graded_together(tmp_path):
+    slug, course = "05-idempotence", tmp_path / "fall"
+    command(tmp_path, "dsviz", "classroom", "fall")
+    command(course, "nbgrader", "generate_assignment", slug)
+    old = zipfile.Path(ROOT / "tests" / "concepts" / slug / "version1.zip", "solution.ipynb")
+    new, blank = (ROOT / folder / slug / f"{slug}.ipynb" for folder in ("solutions", "labs"))
+    for student, file in (("ada", old), ("bob", new), ("cleo", blank)):
+        (course / "submitted" / student / slug).mkdir(parents=True)
+        (course / "submitted" / student / slug / f"{slug}.ipynb").write_bytes(file.read_bytes())
+    assert "There was an error" not in command(course, "nbgrader", "autograde", slug)
+    command(course, "nbgrader", "export")
+    with open(course / "grades.csv", encoding="utf-8") as file:
+        exported = {line["student_id"]: float(line["raw_score"]) for line in csv.DictReader(file)}
+    assert exported == {"ada": 10, "bob": 10, "cleo": 0}

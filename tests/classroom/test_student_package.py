@@ -160,6 +160,34 @@ def test_the_search_finds_every_solution_in_the_full_package(full, place):
     assert found == set(solution_cells())
 
 
+def test_old_solutions_are_left_out_too(student):
+    archived = [name for name in student if "/cells-1.zip/" in name]
+    assert archived
+    assert {name.rpartition("/")[2] for name in archived} == {"given"}
+
+
+def test_a_step_keeps_two_hints_and_opens_with_the_recorded_run(site, student):
+    everything = "\n".join(student.values())
+    for step in (step for lab in LABS.values() if lab._guide for step in lab._guide.steps):
+        question, approach, outline = (json.dumps(h, ensure_ascii=False) for h in step.hints)
+        assert question in everything
+        assert approach in everything
+        assert outline not in everything
+        assert step.hints[2] not in everything
+    program = "print(len(dsviz.open_lab(GIVEN).demo()._guide.stops))"
+    assert printed(site, program, "11-consensus") == "7\n"
+
+
+@pytest.mark.parametrize(("hints", "solutions"), [(0, False), (3, True)])
+def test_the_instructor_chooses_the_help(hints, solutions):
+    files = contents.student_files(hints, solutions)
+    folder = "dsviz/concepts/consensus"
+    steps = tomllib.loads(files[f"{folder}/lab/steps.toml"].decode())
+    assert len(steps["ask"].keys() & {"question", "approach", "outline"}) == hints
+    with ZipFile(io.BytesIO(files[f"{folder}/cells.zip"])) as cells:
+        assert ("ask" in cells.namelist()) is solutions
+
+
 def answers_in(texts):
     """Return (lab, question, file) wherever a question's name is followed by a right answer."""
     found = set()
@@ -387,5 +415,7 @@ def test_an_installed_full_package_builds_the_same_wheel(student, tmp_path):
     assert (copies(built), answers_in(built)) == (TAUGHT, set())
     everything = dict(texts_of("", whole.read_bytes()))
     kept = {name.replace("+student", "") for name in built}
-    left_out = "/solutions/|cells.zip/|/withdrawn/"  # withdrawn code includes part of a solution
+    left_out = (
+        "/solutions/|cells(-1)?.zip/|/withdrawn/"  # withdrawn code includes part of a solution
+    )
     assert not [name for name in set(everything) - kept if not re.search(left_out, name)]

@@ -2,8 +2,9 @@
 
 function view(kit) {
   const { concepts, chosen, next } = kit.state;
+  const [passed, steps] = kit.state.first_lab;
   const first = concepts.find((one) => one.number === next);
-  const done = concepts.filter((one) => one.share >= 1).length;
+  const done = concepts.filter((one) => one.finished).length;
   kit.root.setAttribute("aria-label", "Map of the course");
   kit.root.classList.add("dk-map");
   kit.root.append(
@@ -13,6 +14,7 @@ function view(kit) {
       h("span", { className: "dk-tag", text: "Map" }),
       h("span", { className: "dk-soft", text: `${done} of ${concepts.length} lessons finished.` }),
       first ? h("b", { text: `${done ? "Next" : "Start with"}: ${first.number} ${first.title}` }) : "",
+      passed ? h("span", { className: "dk-soft", text: `Lab 00: ${passed} of ${steps} steps passed.` }) : "",
     ),
     ...[...new Set(concepts.map((one) => one.part))].flatMap((part) => [
       h("p", { className: "dk-part-title", text: part }),
@@ -25,7 +27,7 @@ function view(kit) {
 function station(kit, one) {
   const { chosen, concepts } = kit.state;
   const needed = concepts.find((other) => other.number === chosen).after.includes(one.number);
-  const state = one.share >= 1 ? "done" : one.share > 0 ? "begun" : one.there ? "there" : "planned";
+  const state = one.finished ? "done" : one.share > 0 ? "begun" : one.there ? "there" : "planned";
   const words = { done: "done", begun: `${Math.round(one.share * 100)} % done`, there: "not started", planned: "not written yet" };
   const node = h(
     "button",

@@ -8,10 +8,11 @@ from typing import Any
 
 import networkx as nx
 
+from dsviz._steps import FIRST_LAB
 from dsviz.content import Concept, concepts, dives, lessons
 from dsviz.errors import DsvizError
 from dsviz.widgets.kit.base import Kit, script
-from dsviz.widgets.kit.progress import progress
+from dsviz.widgets.kit.progress import _lab_progress, progress
 
 Place = tuple[int, float]  # (row from the top, column position from 0 to 1)
 
@@ -62,7 +63,7 @@ class ConceptMap(Kit):
     def __init__(self) -> None:
         self.graph = graph()
         self.places = places(self.graph)
-        begun = [c.number for c in concepts() if 0 < self._share(c) < 1]
+        begun = [c.number for c in concepts() if self._share(c) < 1 and self._with_lab(c)]
         self.chosen = [*begun, self.next or "01"][0]
         super().__init__()
 
@@ -77,6 +78,14 @@ class ConceptMap(Kit):
         done = progress(concept.slug)
         return done.share if done else 0.0
 
+    def _with_lab(self, concept: Concept) -> float:
+        """Return the share that is done of a lesson together with the steps of its lab."""
+        done = progress(concept.slug)
+        if done is None:
+            return 0.0
+        pairs = (done.predictions, done.quiz, done.interview, _lab_progress(concept.slug))
+        return sum(some for some, _ in pairs) / max(sum(of for _, of in pairs), 1)
+
     def choose(self, number: str) -> None:
         """Show what is known about the concept of this number."""
         if number not in self.places:
@@ -89,6 +98,7 @@ class ConceptMap(Kit):
             "concepts": [self._concept(one) for one in concepts()],
             "chosen": self.chosen,
             "next": self.next,
+            "first_lab": _lab_progress(FIRST_LAB),
         }
 
     def _concept(self, one: Concept) -> dict[str, Any]:
@@ -102,6 +112,7 @@ class ConceptMap(Kit):
                 ["interview", *done.interview],
             ]
         )
+        lab = _lab_progress(one.slug)
         return {
             "number": one.number,
             "slug": one.slug,
@@ -112,8 +123,9 @@ class ConceptMap(Kit):
             "leads_to": sorted(hard_part(self.graph).successors(one.number)),
             "threads": one.threads,
             "there": one.slug in lessons(),
-            "share": self._share(one),
-            "parts": parts,
+            "finished": self._share(one) >= 1,
+            "share": self._with_lab(one),
+            "parts": [*parts, ["lab steps", *lab]] if parts and lab[1] else parts,
             "dives": [
                 [dive.slug, f"{dive.slug[0]} {dive.title}", dive.joins[one.number]]
                 for dive in dives().values()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from dsviz._steps import progress_key, steps_of
 from dsviz.answers import kept
 from dsviz.content import Content, content, lessons
 
@@ -28,6 +29,12 @@ def progress(lesson: str) -> Progress | None:
     if lesson not in lessons():
         return None
     return counted(content(lesson), kept(f"{lesson}/"))
+
+
+def _lab_progress(slug: str) -> tuple[int, int]:
+    """Return how many steps of a lab the learner has passed, and how many it has."""
+    passed, steps = kept(f"{slug}/lab/"), steps_of(slug)
+    return sum(passed.get(progress_key(slug, step)) is True for step in steps), len(steps)
 
 
 def counted(about: Content, answers: dict[str, object]) -> Progress:

@@ -1,0 +1,47 @@
+"""A stepwise lab in a real JupyterLab: the three results, the hints, and the diagram."""
+
+import nbformat
+import pytest
+from labtools import ROOT
+from playwright.sync_api import expect
+
+pytestmark = pytest.mark.browser
+
+SLUG = "00-your-first-node"
+
+
+def test_a_learner_sees_three_different_results_and_opens_the_hints(open_notebook, tmp_path):
+    lab, solved = (
+        nbformat.read(ROOT / t / SLUG / f"{SLUG}.ipynb", 4) for t in ("labs", "solutions")
+    )
+    cells = {cell.id: cell.source for cell in lab.cells}
+    right = next(cell.source for cell in solved.cells if cell.id == "reply")
+    code = ["from dsviz import Node, check", cells["given"]]
+    for answer in (cells["reply"], right.replace("+=", "-="), right):
+        code.append(f"{answer}\n{cells['check-reply']};")
+    lab.cells = [nbformat.v4.new_markdown_cell(cells["step-reply"])]
+    lab.cells += map(nbformat.v4.new_code_cell, code)
+    nbformat.write(lab, tmp_path / "lab.ipynb")
+    page = open_notebook(tmp_path / "lab.ipynb", height=2600)
+
+    results = page.locator(".dk-check")
+    expect(results).to_have_count(3, timeout=30_000)
+    statuses = results.evaluate_all("all => all.map(one => one.dataset.status)")
+    borders = results.evaluate_all("all => all.map(one => getComputedStyle(one).borderColor)")
+    assert statuses == ["unfinished", "failed", "passed"]
+    assert len(set(borders)) == 3
+    expect(page.locator(".jp-RenderedMermaid img")).to_be_visible(timeout=30_000)
+
+    failed = results.nth(1)
+    expect(failed.get_by_text("What your code did")).to_be_hidden()
+    failed.get_by_text("Details of the failing run").click()
+    failed.get_by_role("button", name="Hint 1").focus()
+    for name in ("Hint 1", "Hint 2", "Hint 3", "Show the solution"):
+        expect(failed.get_by_role("button", name=name)).to_be_focused()
+        expect(failed).not_to_contain_text("self.total += msg.amount")
+        page.keyboard.press("Enter")
+    expect(failed.get_by_role("group", name="The solution")).to_contain_text("+= msg.amount")
+    expect(failed.get_by_text("What your code did")).to_be_visible()
+    results.nth(2).get_by_role("button", name="Compare with the solution").click()
+    expect(results.nth(2).get_by_role("group", name="Your code")).to_be_visible()
+    assert page.errors == []

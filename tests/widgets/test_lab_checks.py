@@ -1,0 +1,197 @@
+"""What a learner sees in a stepwise lab, with the cells run by IPython as in a notebook."""
+
+import json
+import sys
+
+import nbformat
+import pytest
+from IPython.core.interactiveshell import InteractiveShell
+from labtools import ROOT
+
+from dsviz import lesson
+from dsviz._lab_notebook import _check
+from dsviz.errors import DsvizError
+from dsviz.grading._program import without_markers
+from dsviz.grading.kit import packed
+from dsviz.grading.lab import lab_named
+from dsviz.widgets.kit.map import ConceptMap
+from dsviz.widgets.notebook import Notebook
+from dsviz.widgets.player import Player
+
+SLUG = "00-your-first-node"
+STEPS = lab_named(SLUG)._guide.steps
+BLANK, SOLVED = (
+    {cell.id: cell.source for cell in nbformat.read(ROOT / top / SLUG / f"{SLUG}.ipynb", 4).cells}
+    for top in ("labs", "solutions")
+)
+
+
+class Learner:
+    def __init__(self, shell, shown):
+        self.shell, self.shown = shell, shown
+
+    def run(self, id, source=None):
+        return self.shell.run_cell(source or BLANK[id], store_history=True, cell_id=id)
+
+    def solve(self, steps):
+        for step in STEPS[:steps]:
+            self.run(step.id, SOLVED[step.id]).raise_error()
+
+    def check(self, id):
+        """Return the result that the check displays, and its player."""
+        done = self.run(f"check-{id}")
+        done.raise_error()
+        return self.shown.pop(), done.result
+
+
+@pytest.fixture
+def learner(monkeypatch, tmp_path):
+    monkeypatch.setenv("DSVIZ_HOME", str(tmp_path))
+    monkeypatch.setenv("IPYTHONDIR", str(tmp_path))
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setitem(sys.modules, "__main__", sys.modules["__main__"])  # IPython replaces it
+    shell, shown = InteractiveShell.instance(), []
+    shell.display_formatter.active_types = ["text/plain"]
+    monkeypatch.setattr(Player, "_has_still", False)
+    monkeypatch.setattr(lesson, "_notebook", Notebook.watched())
+    monkeypatch.setattr(_check, "display", shown.append)
+    monkeypatch.setattr(_check, "_helps", {})
+    made = Learner(shell, shown)
+    made.run("set-up").raise_error()
+    made.run("given").raise_error()
+    yield made
+    InteractiveShell.clear_instance()
+
+
+def sent(result):
+    """Return all that the page, and so a saved notebook, gets of a result."""
+    return json.dumps([result._view, result._repr_mimebundle_()[0]], ensure_ascii=False)
+
+
+def test_an_unwritten_step_gets_a_sentence_and_help_opens_one_piece_at_a_time(learner):
+    learner.run("reply")
+    result, player = learner.check("reply")
+    assert (result.outcome.status, player) == ("unfinished", None)
+    assert "`on_add` still has the line `raise NotImplementedError`" in repr(result)
+    pieces = [*STEPS[0].hints, without_markers(SOLVED["reply"])]
+    for opened in range(1, 5):
+        if opened < 4:
+            with pytest.raises(DsvizError, match="not available yet"):
+                result.solve()
+        for _ in range(2):  # a double click
+            result._on_message(
+                None, {"do": "hint", "number": opened} if opened < 4 else {"do": "solve"}
+            )
+        there = [json.dumps(one, ensure_ascii=False) in sent(result) for one in pieces]
+        assert there == [place < opened for place in range(4)]
+    assert len(learner.check("reply")[0].state()["hints"]) == 3
+    learner.run("reply", result.state()["solution"])
+    assert learner.check("reply")[0].outcome.status == "passed"
+
+
+def test_without_solutions_none_is_offered(learner, monkeypatch):
+    monkeypatch.setattr(packed, "has_solution", lambda slug: False)
+    learner.run("reply", SOLVED["reply"].replace("+=", "-="))
+    result, _ = learner.check("reply")
+    for number in (1, 2, 3):
+        result.hint(number)
+    state = result.state()
+    assert (state["can_solve"], state["can_diagnose"], state["withheld"]) == (False, False, True)
+
+
+def test_a_pass_shows_the_run_compares_on_request_and_counts_on_the_map(learner):
+    learner.run("reply", SOLVED["reply"].replace("self.total +=", "self.total = self.total +"))
+    result, player = learner.check("reply")
+    assert repr(result).startswith("✓ Step 1 of 8 passed.")
+    assert {verdict.status for verdict in player.verdicts} == {"ok"}
+    assert {track["kind"] for track in player.trace.views} >= {"table", "log"}
+    assert "self.total" not in sent(result)
+    result.solve()
+    assert "self.total = self.total +" in result.state()["yours"]
+    assert "self.total +=" in result.state()["solution"]
+    assert ConceptMap().state()["first_lab"] == (1, 8)
+
+
+def test_the_steps_of_a_lessons_lab_count_on_the_map(learner):
+    lesson.keep("11-consensus/lab/ask", True)
+    [raft] = [one for one in ConceptMap().state()["concepts"] if one["number"] == "11"]
+    assert raft["parts"][-1] == ["lab steps", 1, 10]
+    assert 0 < raft["share"] < 1
+
+
+def test_a_failure_says_what_and_why_and_finds_the_method_on_request(learner):
+    learner.solve(5)
+    learner.run("power", SOLVED["power"].replace("amount)\n        self.disk.sync()", "amount)"))
+    result, player = learner.check("power")
+    what, why, _ = result.outcome.sentences
+    assert result.outcome.status == "failed"
+    assert "add up to" in what
+    assert "had not synced it" in why
+    assert "violated" in {verdict.status for verdict in player.verdicts}
+    assert not result.state()["cause"]
+    result.diagnose()
+    assert "DurableServer.save" in result.state()["cause"]
+    assert result.state()["cause"].endswith("See step 6.")
+
+
+def test_a_fix_in_an_earlier_step_counts_without_running_the_later_cells_again(learner):
+    learner.solve(3)
+    learner.run("deduplicate", SOLVED["deduplicate"].replace("self.save(", "print("))
+    for id in ("crash", "power"):
+        learner.run(id, SOLVED[id])
+    assert learner.check("power")[0].outcome.status == "failed"
+    learner.run("deduplicate", SOLVED["deduplicate"])
+    assert learner.check("power")[0].outcome.status == "passed"
+
+
+def test_a_syntax_error_is_not_hidden_by_the_class_that_ran_before(learner):
+    learner.solve(1)
+    assert learner.run("reply", SOLVED["reply"].replace("+=", "+= =")).error_before_exec
+    result, _ = learner.check("reply")
+    assert result.outcome.status == "unfinished"
+    assert "has a syntax error" in repr(result)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "said"),
+    [
+        ("msg.amount", "msg.amuont", "has no field 'amuont'"),
+        ("self.total +=", "total +=", "line 4"),
+        ('"added"', '"done"', "done"),
+        ("msg.request_id)", "None)", "its request_id was None"),
+    ],
+)
+def test_a_beginners_slip_is_a_sentence_and_not_a_traceback(learner, old, new, said):
+    learner.run("reply", SOLVED["reply"].replace(old, new))
+    result, _ = learner.check("reply")
+    assert result.outcome.status == "failed"
+    assert said in result.outcome.sentences[0]
+
+
+def test_an_endless_loop_of_timers_is_explained(learner):
+    learner.solve(6)
+    loop = SOLVED["broadcast"].replace("50)\n        ###", "0)\n        ###")
+    learner.run("broadcast", loop)
+    assert "endless loop" in learner.check("broadcast")[0].outcome.sentences[0]
+
+
+def test_the_finish_saves_a_program_that_runs_and_overwrites_nothing(learner, tmp_path):
+    learner.solve(len(STEPS))
+    assert learner.check("all")[0].outcome.title == "All visible checks passed: 7 of 7 points."
+    finish = learner.run("finish").result
+    assert all(yours == theirs for _, yours, theirs in finish.rows)
+    (tmp_path / "my_your_first_node.py").write_text("mine")
+    finish.save()
+    assert (tmp_path / "my_your_first_node.py").read_text() == "mine"
+    names = {}
+    exec((tmp_path / "my_your_first_node_2.py").read_text(), names)
+    assert names["Server"].__bases__ == (names["ServerBase"],)
+    playground = learner.run("playground").result
+    playground.set(situation="the server loses power")
+    assert type(playground.player.scenario.nodes["s1"]) is learner.shell.user_ns["Server"]
+
+
+def test_validating_with_nbgrader_fails_for_an_unfinished_step(learner, monkeypatch):
+    monkeypatch.setenv("NBGRADER_VALIDATING", "1")
+    learner.run("reply")
+    assert "not finished yet" in str(learner.run("check-reply").error_in_exec)
