@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -12,6 +12,7 @@ from IPython.display import display
 from dsviz._lab_notebook._wording import not_ready, step_outcome, total_outcome, unfinished
 from dsviz._steps import Step, progress_key
 from dsviz.answers import keep
+from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
 from dsviz.grading import practice
 from dsviz.grading._program import without_markers
@@ -19,9 +20,10 @@ from dsviz.grading._recording import guide_of
 from dsviz.grading._step_classes import Cells, defining_cells, relink
 from dsviz.grading.feedback import Reporter
 from dsviz.grading.kit import packed
-from dsviz.grading.lab import Case, Check, Failure, Lab, Mark
+from dsviz.grading.lab import Case, Failure, Lab, Mark, Property
 from dsviz.grading.submission import submitted
 from dsviz.sim.node import Node
+from dsviz.trace import Trace
 from dsviz.widgets.kit._check_result import CheckResult, Help, Outcome
 from dsviz.widgets.player import Player
 
@@ -55,9 +57,16 @@ def code_in(lab: Lab, cells: Cells | None, classes: dict[str, type[Node]]) -> di
     return submitted({"cells": [dict(cell) for cell in found]}, lab).code()
 
 
-def player_of(case: Case, check: Check | None = None, at: float | None = None) -> Player:
-    """Return a player of one run of a check. A counterexample brings its own properties."""
-    scenario = replace(case.scenario, checks=check.properties) if check else case.scenario
+def player_of(
+    case: Case, properties: Sequence[Property], failure: tuple[Trace, Verdict] | None = None
+) -> Player:
+    """Return a player of one run. After a `failure`, it shows only the property that failed."""
+    at = None
+    if failure is not None:
+        trace, verdict = failure
+        first = next((one for one in properties if one(trace).check == verdict.check), None)
+        properties, at = properties if first is None else (first,), verdict.at
+    scenario = replace(case.scenario, checks=tuple(properties))
     player = Player(scenario, seed=case.seed, title=f"Your code: {case.name}", at=at)
     player._has_still = False
     return player
@@ -83,7 +92,7 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
         keep(progress_key(lab.slug, current), True)
     code = code_in(lab, cells, classes)
     cause = _cause(lab, code, failures[0]) if failures and outcome.status == "failed" else None
-    result = CheckResult(outcome, current and _help(lab, current, code), cause)
+    result = CheckResult(outcome, _help(lab, current, code) if current else None, cause)
     if outcome.status != "passed" and os.environ.get("NBGRADER_VALIDATING"):
         raise practice.NotPassedError(repr(result))
     display(result)  # type: ignore[no-untyped-call]
@@ -105,12 +114,13 @@ def _player(
 ) -> Player | None:
     """Return a player of the first failing run, or of the first run if all of them passed."""
     for mark in marks:
-        if mark.counterexample is not None and practice._can_be_played(mark):
-            return player_of(mark.counterexample, at=(mark.verdict and mark.verdict.at) or None)
+        case, trace, verdict = mark.counterexample, mark.trace, mark.verdict
+        if case and trace and verdict and practice._can_be_played(mark):
+            return player_of(case, case.scenario.checks, (trace, verdict))
     if not classes or not all(mark.holds for mark in marks):
         return None
     check = practice._chosen(lab, step)[0]
-    return player_of(next(lab.cases(check, classes, hidden=False)), check)
+    return player_of(next(lab.cases(check, classes, hidden=False)), check.properties)
 
 
 def _cause(lab: Lab, code: dict[str, str], failure: Failure) -> Callable[[], str] | None:

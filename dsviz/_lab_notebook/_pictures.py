@@ -50,12 +50,13 @@ class LabPictures:
         if waiting := self._waiting(classes):
             return waiting
         case = next(self._lab.cases(check, named, hidden=False))
-        _, verdict = judged(check, case)
+        trace, verdict = judged(check, case)
         if verdict.check == "comes to rest":
             return _notice(ENDLESS)
         if verdict.ok:
-            case = replace(case, name=f"{case.name}, which it already survives")
-        return player_of(case, check, verdict.at)
+            survived = replace(case, name=f"{case.name}, which it already survives")
+            return player_of(survived, check.properties)
+        return player_of(case, check.properties, (trace, verdict))
 
     def finish(self, *classes: type[Node]) -> Any:
         """Return the learner's complete program, and its costs beside the reference's."""

@@ -85,7 +85,7 @@ def translating(table: Table, node: Node) -> Node:
 
 
 def _restored(table: Table, cls: type[Node], options: Body) -> Node:
-    node = object.__new__(_translating_class(table, cls))
+    node = object.__new__(_translating_class(table, cls))  # type: ignore[arg-type]
     vars(node).update(options)
     return node
 

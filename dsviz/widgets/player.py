@@ -421,7 +421,9 @@ def _opening(
     guide: Guide, duration: float, at: float | None, heartbeats: bool, zoom: Any
 ) -> dict[str, Any]:
     """Return the settings that a player opens with."""
-    look: dict[str, Any] = {"at": guide.stops[0].at} if at is None and guide.stops else {}
+    at = guide.stops[0].at if at is None and guide.stops else at
+    # The page has rounded times, so it could otherwise open just before the event that is meant.
+    look: dict[str, Any] = {} if at is None else {"at": round(at, 3)}
     look |= {"heartbeats": True} if heartbeats else {}
     if zoom is not None:
         look["zoom"] = _a_stretch(zoom)

@@ -194,9 +194,10 @@ export class PlayerView extends Surroundings {
     this.data.setRun();
   }
 
-  /** Leave out a long rest in which nothing happens any more; the same for all runs. */
+  /** Leave out a long rest in which nothing happens and no check fails; the same for all runs. */
   trim() {
-    const busy = Math.max(...this.runs.map((run) => run.busyUntil));
+    const violations = this.runs.flatMap((run) => run.verdicts.filter((verdict) => verdict.status === "violated"));
+    const busy = Math.max(...this.runs.map((run) => run.busyUntil), ...violations.map((verdict) => sinceOf(verdict) ?? 0));
     for (const run of this.runs) {
       run.whole ??= run.duration;
       const step = roundStep(busy / 20 || 1);

@@ -52,7 +52,7 @@ def _entries(append: Message) -> dict[int, Any]:
 
 def starts_a_new_term(trace: Trace) -> Verdict:
     """Check that each election has the next term, and a candidate that has voted for itself."""
-    shown: dict[str, dict[str, Any]] = defaultdict(dict)
+    shown: dict[Any, dict[str, Any]] = defaultdict(dict)
     timers = {event.seq for event in trace.select("timer") if event.data == "election"}
     before: dict[int, Any] = {}  # by election timer: the term when it expired
     after: dict[int, dict[str, Any]] = {}

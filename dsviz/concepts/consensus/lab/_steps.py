@@ -6,7 +6,7 @@ from dataclasses import replace
 from functools import partial
 
 from dsviz.concepts.consensus.lab import _invariants as invariants
-from dsviz.concepts.consensus.lab._cluster import SERVERS, cluster
+from dsviz.concepts.consensus.lab._cluster import EVERY, SERVERS, WITHIN, App, cluster
 from dsviz.concepts.consensus.lab._properties import ELECTED, JUDGED, REPLICATED
 from dsviz.concepts.consensus.lab._situations import (
     CALM,
@@ -22,11 +22,37 @@ from dsviz.grading.kit import Setting, Situation, promises, step
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Cut, Delay, Partition, PowerLoss, Restart
+from dsviz.sim.network import Network
+from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
 
 
 def _first_elections(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(CHOOSES.cluster(classes, seed, over), duration=200.0)
+
+
+class _PatientApp(App):
+    """Retries only a request that has waited for a while, so that a calm run has no retries."""
+
+    def on_timer_again(self) -> None:
+        for request, op in self.waiting.items():
+            for server in SERVERS if self.now - (op.at or 0.0) > 50 else ():
+                self.ask_again(server, request)
+        self.set_timer("again", 30)
+
+
+def _few_writes(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a run whose logs fit into the picture: five writes, and two after the faults."""
+    last = max(over, 200.0)
+    times = (*range(80, 201, EVERY), last + EVERY, last + 2 * EVERY)
+    writes = tuple(Op("write", "log", f"w{i}", "s1", at) for i, at in enumerate(times))
+    read = Op("read", "log", to="s1", at=times[-1] + WITHIN)
+    nodes = {
+        "app": _PatientApp(operations=writes, timeout=900.0),
+        "reader": App(operations=(read,), timeout=900.0),
+        **dict.fromkeys(SERVERS, classes["Raft"]()),
+    }
+    return Scenario("three servers", nodes, times[-1] + WITHIN + 80, Network(2.0))
 
 
 def _named(*beginnings: str) -> list[Situation]:
@@ -48,8 +74,8 @@ ELECTING = replace(
         ELECTED[-1],
     ),
 )
-# Before step 8, retries add duplicates. Before step 10, only two reads are made.
-RETRYING = Setting(partial(cluster, "Raft", 10_000), REPLICATED, ("Raft",))
+RETRYING = Setting(_few_writes, REPLICATED, ("Raft",))
+# Before step 8, retries add duplicates.
 WRITING = replace(
     RETRYING,
     promises=(
@@ -57,6 +83,7 @@ WRITING = replace(
         invariants.acknowledges_what_is_committed,
     ),
 )
+BUSY = replace(WRITING, cluster=partial(cluster, "Raft", 10_000))
 COMMITTING = replace(
     FIGURE8, promises=tuple(one for one in JUDGED if one is not invariants.confirms_before_reading)
 )
@@ -115,6 +142,7 @@ FAR_BEHIND = Situation(
     "The leader needs this follower for a majority. Does it retry at once after a rejection, "
     "or does it go back only one entry per heartbeat?",
     lambda at: [Crash("s3", 60), Restart("s3", at + 560), Crash("s1", at + 560)],
+    setting=BUSY,
 )
 LATE_APPEND = Situation(
     "an old AppendEntries arrives after a newer one",

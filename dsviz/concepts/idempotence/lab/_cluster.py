@@ -27,7 +27,7 @@ def _in_words(row: Any) -> str:
 class Db(Node):
     """Compares and writes rows, and books in the same transaction."""
 
-    role = "database"
+    role = "service"  # shared with the provider, so that both are drawn in one column
     __label__ = "database"
 
     def on_start(self) -> None:
@@ -61,6 +61,7 @@ class Db(Node):
 class Psp(Node):
     """Charges cards, and knows all keys that it has seen."""
 
+    role = "service"
     __label__ = "payment provider"
 
     def on_start(self) -> None:
@@ -83,7 +84,7 @@ class Psp(Node):
 class Buyer(OpenLoop):
     """Buys, and waits for the receipt."""
 
-    shows = ()
+    shows = ()  # type: ignore[assignment]
 
     def request_fields(self, op: Op) -> dict[str, Any]:
         return {"amount": op.value}
@@ -95,7 +96,7 @@ class Buyer(OpenLoop):
 class Careless(Buyer):
     """An app of somebody else, which uses a key for two payments. It tries again as well."""
 
-    role = "other app"
+    __label__ = "other app"
 
     def on_timer_begin(self) -> None:
         super().on_timer_begin()

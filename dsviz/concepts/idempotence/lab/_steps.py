@@ -179,7 +179,7 @@ CHECKS = (
         "start",
         REUSING,
         _with("RecordingCheckout"),
-        FOLLOW_ONE,
+        replace(FOLLOW_ONE, name="another app reuses a key"),
         replace(LOST_RESPONSE, advice=TWO_SERVERS.advice),
         DUPLICATE_REQUESTS,
     ),

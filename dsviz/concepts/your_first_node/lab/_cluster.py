@@ -19,8 +19,7 @@ WITHIN = 200.0  # ms after the last fault, by which every sale is confirmed
 class User(OpenLoop):
     """Enters sales, and reads the total at the end."""
 
-    role = "user"
-    shows = ()
+    shows = ()  # type: ignore[assignment]
 
     def request_fields(self, op: Op) -> dict[str, Any]:
         return {"amount": op.value} if op.f == "sale" else {}
@@ -29,7 +28,7 @@ class User(OpenLoop):
 class GivenClient(Node):
     """Stands in for the learner's client in step 1."""
 
-    role = "client"
+    role = "app"
 
     def on_sale(self, msg: Message) -> None:
         self.sale = msg

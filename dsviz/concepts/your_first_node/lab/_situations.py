@@ -68,7 +68,7 @@ LOST_TOTALS = Situation(
     lambda at: [Cut("s1", "s2", at, 230)],
 )
 AIMED = Attack(
-    Adversary(("s1",), (Lose(), Late((70,)), Repeat(), Kill((5, 40), power=True)), 12, until=150)
+    Adversary(("s1",), (Lose(), Late(ms=(70,)), Repeat(), Kill((5, 40), power=True)), 12, until=150)
 )
 STORM = Schedule(
     ("Crash", "PowerLoss", "Loss", "Delay", "Duplicate"), (1, 3), ("s1",), until=0.5, longest=0.3
