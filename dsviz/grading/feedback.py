@@ -51,7 +51,9 @@ class Reporter:
             hint=hint,
             origin=origin.sentence,
         )
-        broken = f"Rule {rule.number} is broken." if rule else ""
+        timeless = verdict.at is not None and " ms" not in violation + cause
+        when = f" at {verdict.at:,.0f} ms" if timeless else ""
+        broken = f"Rule {rule.number} is broken{when}." if rule else ""
         sentence = " ".join(filter(None, (f"{case}: {violation}", broken, cause, hint)))
         mark = check.failed(sentence, case, trace, verdict, hint)
         return replace(mark, report=report, breach=lab.is_breach(check, verdict))
