@@ -266,7 +266,7 @@ def one_mail_each(trace: Trace) -> Verdict:
             said = f"for event {place}, {one} the customer got {many}"
             return Verdict(name, "violated", said, one.at)
     if any(int(number) <= len(OLD) for number, _ in mails):
-        return Verdict(name, "violated", "a customer got a mail for an old event", 0.0)
+        return Verdict(name, "violated", "a customer got a mail for an old event", trace.duration)
     if any(int(number) > len(OLD) + len(added(trace)) for number, _ in mails):
         return Verdict(name, "violated", "a customer got a mail for no event", trace.duration)
     return Verdict(name, "ok", "There was one mail for each event.")
