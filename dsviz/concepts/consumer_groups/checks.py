@@ -5,7 +5,7 @@ They look at messages, at the offsets that the coordinator shows, and at what th
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from typing import NamedTuple
 
 from dsviz.check.verdict import Verdict, labeled
@@ -135,17 +135,20 @@ def applied(trace: Trace) -> Iterator[tuple[float, int, Message]]:
             last = None
 
 
-def progress(bound_ms: float, end: Callable[[float], int]) -> Check:
+def progress(
+    bound_ms: float, end: Callable[[float], int], starts: Mapping[str, float] | None = None
+) -> Check:
     """Return the judge of progress: no offset stands still for longer than `bound_ms`.
 
     It counts from when the last fault is over, and only while records wait and the coordinator
     and a member are up. `end` tells how many records a partition has at a time in ms.
+    `starts` gives the ms at which a member is due to join; until then it does not count as up.
     """
     name = "the group gets on"
 
     @labeled("the group makes progress")
     def check(trace: Trace) -> Verdict:
-        watch = _Watch(trace)
+        watch = _Watch(trace, starts or {})
         for row in trace.rows:
             watch.see(row)
             stuck = watch.stuck(row[0], bound_ms, end) if row[2] == "state" else None
@@ -169,7 +172,8 @@ def progress(bound_ms: float, end: Callable[[float], int]) -> Check:
 class _Watch:
     """How far each partition is, since when, and whether the group could work."""
 
-    def __init__(self, trace: Trace) -> None:
+    def __init__(self, trace: Trace, starts: Mapping[str, float]) -> None:
+        self.starts = starts
         self.members = {n for n, role in trace.nodes.items() if role == "member"}
         self.others = {n for n, role in trace.nodes.items() if role in ("coordinator", "broker")}
         self.up: set[str] = set()
@@ -202,8 +206,9 @@ class _Watch:
             return None
         if not self.others <= self.up:
             return None
+        first_start = min(self.starts.get(member, 0.0) for member in self.up & self.members)
         for partition, (offset, moved) in self.held.items():
-            since = max(moved, self.disturbed)
+            since = max(moved, self.disturbed, first_start)
             if now - since > bound_ms and end(since) > offset:
                 return partition, offset, since
         return None

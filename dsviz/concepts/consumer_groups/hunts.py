@@ -16,6 +16,7 @@ from dsviz.trace import Message
 
 SESSION = 3000.0  # ms; short, so that a run of half a minute sees several evictions
 BOUND = 6500.0  # ms: a session, its heartbeat, the wait for more members, a barrier, a commit
+STARTS = {"c1": 0.0, "c2": 0.0, "c3": 8000.0}  # ms at which each member joins
 
 
 class NeverEvicts(Coordinator):
@@ -42,15 +43,14 @@ def group(
     """Return six topic partitions and three members, the third of which joins late."""
     quick = {"session": SESSION, "heartbeat": 1000.0, "commit_every": 1000.0, "finish": 200.0}
     members = {
-        name: member(**quick, fetch_every=500.0, starts=starts)
-        for name, starts in {"c1": 0.0, "c2": 0.0, "c3": 8000.0}.items()
+        name: member(**quick, fetch_every=500.0, starts=starts) for name, starts in STARTS.items()
     }
     broker = Broker(partitions=6, every=500.0)
     made = runs.group(
         "a group of three", members, coordinator(partitions=6, session=SESSION), broker, 30_000.0,
         sink=Sink(fenced=fenced),
     )  # fmt: skip
-    return replace(made, checks=(*CHECKS, progress(BOUND, broker.end_at)))
+    return replace(made, checks=(*CHECKS, progress(BOUND, broker.end_at, STARTS)))
 
 
 HUNTS = {

@@ -37,7 +37,8 @@ def group(
     nodes |= {"coord": coordinator, "b": broker, "db": sink or Sink()}
     one = next(iter(members.values()))
     bound = coordinator.session + one.heartbeat + one.finish + one.commit_every
-    checks = (*CHECKS, progress(bound, broker.end_at))
+    starts = {name: member.starts for name, member in members.items()}
+    checks = (*CHECKS, progress(bound, broker.end_at, starts))
     return Scenario(name, nodes | (others or {}), duration, Network(HOP), faults, checks, 0.1)
 
 

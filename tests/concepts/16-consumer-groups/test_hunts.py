@@ -4,7 +4,8 @@ import pytest
 
 from dsviz.check.random_search.explore import hunt
 from dsviz.concepts.consumer_groups import hunts, runs
-from dsviz.sim.faults import Cut, Pause
+from dsviz.concepts.consumer_groups.member import Member
+from dsviz.sim.faults import Cut, Pause, PowerLoss
 
 BREAKS = {
     "forgets its generation": "one assignee",
@@ -37,8 +38,8 @@ def test_nothing_is_found_in_the_correct_one_in_two_thousand_runs():
 # What the hunt has found in the correct one, each by its story ----------------------------------
 
 
-def violated(*faults):
-    scenario = hunts.group(0).branch(*faults)
+def violated(*faults, **variant):
+    scenario = hunts.group(0, **variant).branch(*faults)
     return [verdict.sentence for verdict in scenario.judge(scenario.run(0)) if not verdict.ok]
 
 
@@ -52,6 +53,30 @@ def test_the_answer_to_an_earlier_join_is_not_taken_for_the_last_one():
 
 def test_a_lost_answer_of_the_broker_is_asked_for_again():
     assert violated(Cut("b", "c3", at=9636, duration=4149)) == []
+
+
+def test_progress_is_not_asked_for_before_the_only_living_member_is_due_to_join():
+    assert violated(PowerLoss(("c1", "c2"), at=2336)) == []
+    assert not hunt(hunts.group, [1532], hunts.SCHEDULE)
+
+
+class NeverJoinsLate(Member):
+    def on_timer_begin(self):
+        if not self.starts:
+            super().on_timer_begin()
+
+
+@pytest.mark.parametrize(
+    ("lost", "variant", "since"),
+    [
+        (("c1", "c2"), {"coordinator": hunts.NeverEvicts}, "8,000"),
+        (("c1", "c2"), {"member": NeverJoinsLate}, "8,000"),
+        (("c1",), {"coordinator": hunts.NeverEvicts}, "2,336"),
+    ],
+)
+def test_a_stall_counts_from_when_a_living_member_is_due_to_join(lost, variant, since):
+    (sentence,) = violated(PowerLoss(lost, at=2336), **variant)
+    assert f"for more than 6,500 ms, starting at {since} ms" in sentence
 
 
 def test_progress_is_not_asked_for_while_a_fault_lasts():
