@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
+from math import prod
 from random import Random
 from typing import Any
 
@@ -39,6 +40,7 @@ from dsviz.sim.scenario import Scenario
 
 CALM = 2000.0  # ms: from here on nothing goes wrong any more
 GRACE = 1500.0  # ms within which every operation must then end
+LONGEST_HANDLER = 5.0  # ms at normal speed: five syncs, to rewrite the log twice and to answer
 KEYS = ("x", "y")
 
 
@@ -118,9 +120,26 @@ def chaos_faults(
     at = 100.0
     while at < CALM - 100:
         length = min(random.choice((20.0, 100.0, 400.0)) * random.uniform(0.5, 1.5), CALM - at)
-        faults += CHAOS[random.choice(mix)](random, servers, clients, at, round(length, 1))
+        drawn = CHAOS[random.choice(mix)](random, servers, clients, at, round(length, 1))
+        faults += [fault for fault in drawn if not _slows_beyond_calm(fault, faults)]
         at = round(at + random.uniform(0.2, 1.8) * pace, 1)
     return (*faults, *(Restart(name, at=CALM) for name in servers))
+
+
+def _slows_beyond_calm(fault: Fault, earlier: Sequence[Fault]) -> bool:
+    """Say whether a slowdown on top of others could keep its server busy after `CALM`.
+
+    Slowdowns multiply, and work keeps the speed at which it began: under two of 50, a sync takes
+    2,500 ms, however soon they end.
+    """
+    if not isinstance(fault, Slow):
+        return False
+    others = [
+        other.factor
+        for other in earlier
+        if isinstance(other, Slow) and other.node == fault.node and other.ends > fault.at
+    ]
+    return bool(others) and fault.ends + LONGEST_HANDLER * fault.factor * prod(others) > CALM
 
 
 Maker = Callable[[Random, Sequence[str], Sequence[str], float, float], list[Fault]]

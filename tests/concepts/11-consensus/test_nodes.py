@@ -228,6 +228,15 @@ def test_the_correct_servers_survive_200_seeds_of_chaos():
     assert_survives(range(200))
 
 
+def test_slowdowns_on_top_of_each_other_do_not_outlast_the_chaos():
+    assert_survives([4793])
+
+
+def test_servers_that_are_still_busy_after_the_chaos_violate_liveness(monkeypatch):
+    monkeypatch.setattr(consensus_chaos, "LONGEST_HANDLER", 0.0)  # lets all slowdowns multiply
+    assert [v.check for v in broken(chaos(4793, n=3), 4793)] == ["everything ends after the faults"]
+
+
 @pytest.mark.slow
 @pytest.mark.timeout(3600)
 def test_the_correct_servers_survive_10_000_seeds_of_chaos():
