@@ -27,6 +27,8 @@ ROOT = Path(__file__).parents[2]
 TOKEN = "tests"
 START_SECONDS = 60
 
+# The headless shell comes first: the full browser builds a window with toolbars for each context.
+BROWSERS = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
 CHROMIUM_FLAGS = [
     "--disable-gpu",
     "--disable-quic",
@@ -35,6 +37,9 @@ CHROMIUM_FLAGS = [
     "--disable-component-update",
     "--disable-sync",
 ]
+# Every page compiles Pyodide anew, and is closed before these optimizations pay off. The benchmarks
+# use CHROMIUM_FLAGS too, and must measure without this.
+QUICK_WASM = "--js-flags=--no-wasm-inlining --no-wasm-loop-unrolling --no-wasm-loop-peeling"
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
@@ -128,14 +133,12 @@ def chromium() -> Iterator[Any]:
     playwright = pytest.importorskip(
         "playwright.sync_api", reason="no browser tests: pip install playwright"
     )
-    program = next(
-        filter(None, map(shutil.which, ("chromium", "chromium-browser", "google-chrome"))), None
-    )
+    program = next(filter(None, map(shutil.which, BROWSERS)), None)
     if program is None:
         pytest.skip("no browser tests: no Chromium here; apt install chromium (or brew, dnf …)")
     flags = [*CHROMIUM_FLAGS, "--no-sandbox"] if _is_root() else CHROMIUM_FLAGS
     with playwright.sync_playwright() as started:
-        browser = started.chromium.launch(executable_path=program, args=flags)
+        browser = started.chromium.launch(executable_path=program, args=[*flags, QUICK_WASM])
         yield browser
         browser.close()
 
