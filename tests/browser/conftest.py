@@ -187,9 +187,13 @@ class Desk:
     def is_usable(self) -> bool:
         """Tell whether its kernel waits for work."""
         return self.page.evaluate(
-            """() => {
+            """async () => {
               const session = window.jupyterapp?.shell.currentWidget?.sessionContext.session;
-              return session?.kernel?.status === "idle";
+              if (!session?.kernel) return false;
+              // A kernel that the last test restarted may need a moment.
+              const wait = () => new Promise((done) => setTimeout(done, 100));
+              for (let i = 0; i < 30 && session.kernel.status !== "idle"; i++) await wait();
+              return session.kernel.status === "idle";
             }"""
         )
 

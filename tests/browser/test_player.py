@@ -329,6 +329,7 @@ def test_a_copied_link_opens_the_same_moment_elsewhere(
     other = watch(SETUP + f"player = Player(scenario, link={link!r})\nplayer")
     assert other.time == 62
     assert other.chips() == ["crash r1"]
+    assert other.page.errors == [], "a page of its own, so these include those of loading it"
     page_file = tmp_path / "futures.html"
     other.run(f"player.to_html({str(page_file)!r})")
     context = chromium.new_context()
