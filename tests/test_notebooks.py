@@ -74,7 +74,11 @@ def test_links_between_notebooks_lead_somewhere(path):
     for cell in nbformat.read(path, as_version=4).cells:
         if cell.cell_type == "markdown":
             for target in re.findall(r"\]\((?!https?:|#)([^)]+)\)", cell.source):
-                assert (path.parent / target).exists(), f"{cell.id}: {target}"
+                file, _, heading = target.partition("#")
+                assert (path.parent / file).exists(), f"{cell.id}: {target}"
+                if heading:
+                    text = (path.parent / file).read_text(encoding="utf-8")
+                    assert f"# {heading.replace('-', ' ')}\\n" in text, f"{cell.id}: {target}"
 
 
 # Where lessons are listed -------------------------------------------------------------------------

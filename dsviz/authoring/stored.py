@@ -109,7 +109,8 @@ def _cell_problems(cell: Any) -> Iterator[str]:
     collapsed = cell.metadata.get("jupyter", {}).get("source_hidden")
     if is_plumbing(cell) and not collapsed:
         yield "its code is plumbing, and is not collapsed: run make notebooks"
-    if collapsed and defines_code(cell.source) and not reveals(cell):
+    is_given = cell.metadata.get("nbgrader", {}).get("grade_id") == "given"
+    if collapsed and defines_code(cell.source) and not (reveals(cell) or is_given):
         yield "its code is collapsed, but a cell that defines a class or function must be open"
     if "execution" in cell.metadata:
         yield "stores when it was run"
