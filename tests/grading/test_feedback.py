@@ -2,6 +2,7 @@
 
 import dataclasses
 import json
+import re
 
 import pytest
 from labtools import ROOT, independent_bugs
@@ -31,17 +32,20 @@ def marked(code):
 
 def test_the_report_gives_rule_faults_events_cause_and_hint_in_this_order():
     text = as_text(result(BUGS["have_is_own_length"]))
-    headings = ("Rule 9 is broken:", "Faults (seed 1", "What your code did", "Cause:", "Hint:")
+    headings = ("Rule 6 is broken:", "Faults (seed 1", "What your code did", "Cause:", "Hint:")
     places = [text.index(heading) for heading in headings]
     assert places == sorted(places)
-    assert "when Replica.take alone is replaced" in " ".join(text.split())
+    assert "when Replicator.on_append_entries alone is replaced" in " ".join(text.split())
 
 
 def test_line_numbers_are_those_of_the_students_cell():
-    bug = BUGS["have_is_own_length"]
-    event = marked(bug.code()).report.events[-1]
-    line = int(event.rpartition("in Replica.take (line ")[2].partition(")")[0])
-    assert '"have"' in bug.cells["replica"].splitlines()[line - 1]
+    code = solution(LAB).code()
+    code["replicate"] = code["replicate"].replace("match_index=last_new", "match_index=99")
+    event = marked(code).report.events[-1]
+    handler, reply = re.search(r"in Replicator\.\w+ \(line (\d+)\).* on line (\d+)", event).groups()
+    lines = code["replicate"].splitlines()
+    assert "def on_append_entries" in lines[int(handler) - 1]
+    assert '"append_reply"' in lines[int(reply) - 1]
 
 
 def test_without_a_reference_only_the_cause_is_missing(monkeypatch, tmp_path):
@@ -54,8 +58,8 @@ def test_without_a_reference_only_the_cause_is_missing(monkeypatch, tmp_path):
 
 def test_nothing_is_blamed_when_no_single_part_explains_the_failure():
     code = solution(LAB).code()
-    code["voter"] = code["voter"].replace(" and msg.last >= self.last", "")
-    code["replica"] = code["replica"].replace("upto=msg.start + len(msg.entries)", "upto=99")
+    code["restrict"] = code["restrict"].replace("last_log >= self.last_log()", "True")
+    code["replicate"] = code["replicate"].replace("match_index=last_new", "match_index=99")
     report = marked(code).report
     assert report.events
     assert report.cause == ""
@@ -120,8 +124,10 @@ def unsolved(lab):
     return read_submission(ROOT / "labs" / lab.slug / f"{lab.slug}.ipynb").cells
 
 
-@pytest.mark.parametrize(("cells", "points"), [(["voter"], 1), (["voter", "replica"], 2)])
-def test_a_finished_step_earns_points(cells, points):
+@pytest.mark.parametrize(("steps", "points"), [(1, 1), (2, 1), (3, 2), (7, 3)])
+def test_a_finished_step_earns_points(steps, points):
+    """Ten steps share 4 points, rounded up."""
+    cells = list(LAB.classes.values())[:steps]
     done = {cell: solution(LAB).cells[cell] for cell in cells}
     found = grade(Submission(LAB, unsolved(LAB) | done))
     assert found.points == points, as_text(found)
@@ -142,7 +148,7 @@ def test_the_first_class_alone_earns_points_but_does_not_pass(lab):
 
     answered = [Mark(one.name, one.points, one.points, "") for one in lab.questions]
     found = scored(lab, [run(check) for check in lab.checks if check.points], answered, run)
-    assert 3 <= found.points <= 6
+    assert sum(mark.points for mark in answered) < found.points <= 6
 
 
 @pytest.mark.parametrize(("breach", "points"), [(True, 6), (False, 9)])

@@ -1,62 +1,111 @@
 # design: The API checks the age of a request again before it charges, and the app does all retries.
-# %% api
-class Api(Desk):
-    def too_old(self, request):
-        return self.now - request.born >= OLD
-
+# %% charge
+class BasicCheckout(CheckoutBase):
     def on_pay(self, request):
-        if self.too_old(request):
+        self.charge(request, self.provider_key(request))
+
+    def after_charge(self, request, receipt):
+        self.reply(request, "ok", key=request.key, receipt=receipt)
+
+
+# %% send
+class BasicCustomer(CustomerBase):
+    def on_buy(self, msg):
+        key = f"{self.name}-{msg.id}"
+        self.pending[key] = (msg, self.now)
+        self.send_payment(key)
+
+    def on_ok(self, msg):
+        if msg.key in self.pending:
+            self.reply(self.pending.pop(msg.key)[0], "ok", receipt=msg.receipt)
+
+
+# %% retry
+class Customer(BasicCustomer):
+    def send_payment(self, key):
+        buy, created_at = self.pending[key]
+        tries = self.attempts.setdefault(key, 0)
+        self.send(SERVERS[tries % 2], "pay", key=key, amount=buy.amount, created_at=created_at)
+        self.attempts[key] += 1
+        self.set_timer("retry", 50, key=key)
+
+    def on_timer_retry(self, key):
+        if key not in self.pending:
             return
-        self.write(request, None, {"amount": request.amount, "receipt": None})
+        self.send_payment(key)
 
-    def written(self, request, row):
-        if row["receipt"] is not None:
-            self.reply(request, "ok", key=request.key, value=row["receipt"])
-        elif not self.too_old(request):
-            self.charge(request, request.key)
 
-    def found(self, request, row):
-        if row["amount"] != request.amount:
-            self.reply(request, "fail", key=request.key)
-        else:
-            self.written(request, row)
+# %% key
+class KeyedCheckout(BasicCheckout):
+    def provider_key(self, request):
+        return request.key
 
-    def charged(self, request, receipt):
-        was = {"amount": request.amount, "receipt": None}
-        self.write(request, was, {"amount": request.amount, "receipt": receipt}, book=True)
 
-    def silent(self, request):
+# %% timeout
+class PatientCheckout(KeyedCheckout):
+    def after_timeout(self, request):
         pass  # unknown; the app asks again
 
 
-# %% app
-APIS, AGAIN = ("api1", "api2"), 50  # ms
+# %% ledger
+class LedgerCheckout(PatientCheckout):
+    def after_charge(self, request, receipt):
+        row = {"amount": request.amount, "receipt": receipt}
+        self.compare_and_set(request, None, row, add_to_ledger=True)
+
+    def after_write(self, request, row):
+        self.reply(request, "ok", key=request.key, receipt=row["receipt"])
+
+    def after_conflict(self, request, row):
+        self.after_write(request, row)
 
 
-class App(Node):
-    def on_start(self):
-        self.open = {}
-        self.tries = 0
+# %% start
+class RecordingCheckout(LedgerCheckout):
+    def on_pay(self, request):
+        self.compare_and_set(request, None, {"amount": request.amount, "receipt": None})
 
-    def on_buy(self, msg):
-        key = f"{self.name}-{msg.id}"
-        self.open[key] = {"buy": msg, "born": self.now, "tries": 0}
-        self.on_timer_again(key)
+    def after_write(self, request, row):
+        if row["receipt"] is not None:
+            self.reply(request, "ok", key=request.key, receipt=row["receipt"])
+        else:
+            self.charge(request, self.provider_key(request))
 
-    def on_timer_again(self, key):
-        if key not in self.open:
+    def after_charge(self, request, receipt):
+        was = {"amount": request.amount, "receipt": None}
+        row = {"amount": request.amount, "receipt": receipt}
+        self.compare_and_set(request, was, row, add_to_ledger=True)
+
+    def after_conflict(self, request, row):
+        if row["amount"] != request.amount:
+            self.reply(request, "fail", key=request.key)
+        elif row["receipt"] is not None:
+            self.after_write(request, row)
+
+
+# %% resume
+class ResumingCheckout(RecordingCheckout):
+    def after_conflict(self, request, row):
+        if row["amount"] != request.amount:
+            self.reply(request, "fail", key=request.key)
+        else:
+            self.after_write(request, row)
+
+
+# %% expire
+class ExpiringCheckout(ResumingCheckout):
+    def is_too_old(self, request):
+        return self.now - request.created_at >= MAX_AGE
+
+    def on_pay(self, request):
+        if self.is_too_old(request):
             return
-        one = self.open[key]
-        self.send(
-            APIS[one["tries"] % 2], "pay", key=key, amount=one["buy"].amount, born=one["born"]
-        )
-        one["tries"] += 1
-        self.set_timer("again", AGAIN, key=key)
+        super().on_pay(request)
 
-    def on_ok(self, msg):
-        if msg.key in self.open:
-            self.reply(self.open.pop(msg.key)["buy"], "ok", value=msg.value)
 
-    def on_fail(self, msg):
-        if msg.key in self.open:
-            self.reply(self.open.pop(msg.key)["buy"], "fail")
+# %% recheck
+class Checkout(ExpiringCheckout):
+    def charge(self, request, key):
+        if self.is_too_old(request):
+            return
+        super().charge(request, key)

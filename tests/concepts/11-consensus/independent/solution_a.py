@@ -1,206 +1,147 @@
-# design: A plain Raft, and the base of the bugs that are whole files here.
-# %% no. 2
-class Member(Node):
-    """What every server does: it keeps its state on disk, waits, and beats while it leads."""
-
-    shows = ("state", "term", "length")
-
-    def on_start(self):
-        self.term, self.vote, log = self.disk.read("state", default=(0, "", []))
-        self.log = [tuple(entry) for entry in log]
-        self.saved = (self.term, self.vote, list(self.log))
-        self.others = [server for server in SERVERS if server != self.name]
-        self.state = "follower"
-        self.wait()
-
-    @property
-    def length(self):
-        return len(self.log)
-
-    @property
-    def last(self):
-        """How the log ends: the term of its last entry, and its length."""
-        return (self.term_before(self.length), self.length)
-
-    def term_before(self, place):
-        """The term of the entry before this place, 0 at the beginning."""
-        return self.log[place - 1][0] if place else 0
-
-    def save(self):
-        """Make term, vote and log durable."""
-        if self.saved != (self.term, self.vote, self.log):
-            self.saved = (self.term, self.vote, list(self.log))
-            self.disk.write("state", self.saved)
-            self.disk.sync("state")
-
-    def hear(self, term):
-        """Somebody speaks of this term. A newer one makes everybody a follower."""
-        if term > self.term:
-            self.term, self.vote = term, ""
-            if self.state == "leader":
-                self.wait()
-            self.state = "follower"
-            self.save()
-
-    def wait(self):
-        """Wait anew: s1 for 50 to 58 ms, s2 for 80 to 88, s3 for 110 to 118."""
-        self.cancel_timer("silence")
-        shortest = 50 + 30 * SERVERS.index(self.name)
-        self.set_timer("silence", shortest + self.random.uniform(0, 8))
-
-    def on_timer_silence(self):
-        if self.state != "leader":
-            self.stand()
-
-    def lead(self):
-        """You have won: lead."""
-        self.state = "leader"
-        self.waiting = {}  # length of the log with an entry: the request that waits for it
-        self.cancel_timer("beat")
-        self.on_timer_beat()
-
-    def on_timer_beat(self):
-        if self.state == "leader":
-            self.tell()
-            self.set_timer("beat", 20)
-
-    def tell(self):
-        """Step 2 puts something better in its place."""
-        self.broadcast(self.others, "append", term=self.term)
-
-    def take(self, msg):
-        """Step 2 puts something better in its place."""
-
-    def majority(self):
-        """How many entries at least two of three have, you among them."""
-        return sorted([self.length, *self.have.values()])[1]
-
-    def count(self):
-        """Step 3 puts something better in its place."""
-        self.commit(self.majority())
-
-    def commit(self, upto):
-        """So many entries are committed: answer who has waited for one of them."""
-        for place in [place for place in self.waiting if place <= upto]:
-            request = self.waiting.pop(place)
-            self.reply(request, "ok", value=self.values(place) if request.kind == "read" else None)
-
-    def values(self, upto):
-        """What a reader sees of the first so many entries."""
-        return [value for _, value in self.log[:upto] if value is not None]
-
-    def on_write(self, msg):
-        """Step 2 puts something better in its place."""
-
-    def on_read(self, msg):
-        """Step 3 puts something better in its place."""
-        if self.state == "leader":
-            self.reply(msg, "ok", value=self.values(self.length))
-
-
-# %% voter
-class Voter(Member):
-    def stand(self):
+# design: A plain Raft whose rejections say where the leader should retry.
+# %% ask
+class Candidate(RaftBase):
+    def on_timer_election(self):
         self.term += 1
-        self.vote = self.name
+        self.voted_for = self.name
         self.state = "candidate"
-        self.save()
-        self.broadcast(self.others, "request_vote", term=self.term, last=self.last)
-        self.wait()
+        self.persist()
+        self.broadcast(self.peers, "request_vote", term=self.term, last_log=self.last_log())
+        self.reset_election_timer()
 
+
+# %% vote
+class Voter(Candidate):
     def on_request_vote(self, msg):
-        self.hear(msg.term)
-        if msg.term == self.term and self.vote in ("", msg.src) and tuple(msg.last) >= self.last:
-            self.vote = msg.src
-            self.save()  # the vote
-            self.wait()
-            self.reply(msg, "vote", term=self.term)
+        self.see_term(msg.term)
+        can_vote = msg.term == self.term and self.voted_for in (None, msg.src)
+        granted = can_vote and self.is_up_to_date(msg.last_log)
+        if granted:
+            self.voted_for = msg.src
+            self.persist()
+            self.reset_election_timer()
+        self.reply(msg, "vote", term=self.term, granted=granted)
 
+
+# %% win
+class Elector(Voter):
     def on_vote(self, msg):
-        self.hear(msg.term)
-        if self.state == "candidate" and msg.term == self.term:
-            self.lead()
+        self.see_term(msg.term)
+        if self.state == "candidate" and msg.term == self.term and msg.granted:
+            self.state = "leader"
+            self.start_leading()
 
-    def on_append(self, msg):
-        self.hear(msg.term)
+    def on_append_entries(self, msg):
+        self.see_term(msg.term)
         if msg.term < self.term:
             return
         self.state = "follower"
-        self.wait()
-        self.take(msg)
+        self.reset_election_timer()
 
 
-# %% replica
-class Replica(Voter):
-    def lead(self):
-        self.next = {peer: self.length for peer in self.others}
-        self.have = {peer: 0 for peer in self.others}
-        super().lead()
+# %% remember
+class DurableElector(Elector):
+    def persist(self):
+        if self.saved != (self.term, self.voted_for, self.log):
+            self.saved = (self.term, self.voted_for, list(self.log))
+            self.disk.write("state", self.saved)
+            self.disk.sync("state")
 
+    def restore(self):
+        self.term, self.voted_for, log = self.disk.read("state", default=(0, None, []))
+        self.log = [Entry(*entry) for entry in log]
+        self.saved = (self.term, self.voted_for, list(self.log))
+
+
+# %% replicate
+class Replicator(DurableElector):
+    def on_append_entries(self, msg):
+        super().on_append_entries(msg)
+        if msg.term < self.term or not self.logs_match(msg):
+            self.reply(msg, "append_reply", term=self.term, success=False, match_index=0)
+            return
+        self.store_entries(msg)
+        self.persist()
+        last_new = msg.prev_log_index + len(msg.entries)
+        self.reply(msg, "append_reply", term=self.term, success=True, match_index=last_new)
+        self.commit(min(msg.leader_commit, last_new))
+
+    def advance(self, follower, index):
+        self.match_index[follower] = max(self.match_index[follower], index)
+        self.next_index[follower] = self.match_index[follower] + 1
+        self.try_commit()
+
+    def try_commit(self):
+        n = sorted([len(self.log), *self.match_index.values()])[1]
+        if self.can_commit(n):
+            self.commit(n)
+
+
+# %% repair
+class LogRepairer(Replicator):
+    def logs_match(self, msg):
+        if msg.prev_log_index > len(self.log):
+            return False
+        return self.term_at(msg.prev_log_index) == msg.prev_log_term
+
+    def store_entries(self, msg):
+        for place, entry in enumerate(msg.entries, msg.prev_log_index):
+            if place < len(self.log) and self.log[place].term != entry.term:
+                del self.log[place:]
+            if place == len(self.log):
+                self.log.append(entry)
+
+    def on_append_entries(self, msg):
+        if msg.term < self.term or self.logs_match(msg):
+            super().on_append_entries(msg)
+            return
+        Elector.on_append_entries(self, msg)
+        upto = min(len(self.log), msg.prev_log_index - 1)
+        self.reply(msg, "append_reply", term=self.term, success=False, match_index=upto)
+
+    def on_append_reply(self, msg):
+        self.see_term(msg.term)
+        if self.state == "leader" and msg.term == self.term:
+            if msg.success:
+                self.advance(msg.src, msg.match_index)
+            elif msg.match_index + 1 < self.next_index[msg.src]:
+                self.next_index[msg.src] = max(msg.match_index, self.match_index[msg.src]) + 1
+                self.send_append_entries(msg.src)
+
+
+# %% restrict
+class CarefulVoter(LogRepairer):
+    def is_up_to_date(self, last_log):
+        return tuple(last_log) >= self.last_log()
+
+
+# %% deduplicate
+class Deduplicator(CarefulVoter):
     def on_write(self, msg):
         if self.state != "leader":
             return
         values = [value for _, value in self.log]
         if msg.value in values:
             self.waiting[values.index(msg.value) + 1] = msg
-            self.count()
+            self.try_commit()
             return
-        self.log.append((self.term, msg.value))
-        self.save()  # the leader's entry
-        self.waiting[self.length] = msg
-        self.tell()
-
-    def tell(self):
-        for peer in self.others:
-            self.tell_one(peer)
-
-    def tell_one(self, peer):
-        start = self.next[peer]
-        self.send(
-            peer,
-            "append",
-            term=self.term,
-            start=start,
-            before=self.term_before(start),
-            entries=self.log[start:],
-        )
-
-    def take(self, msg):
-        if msg.start > self.length or self.term_before(msg.start) != msg.before:
-            self.reply(msg, "differ", term=self.term, upto=min(self.length, msg.start - 1))
-            return
-        for place, entry in enumerate(msg.entries, msg.start):
-            if place < self.length and self.log[place][0] != entry[0]:
-                del self.log[place:]
-            if place == self.length:
-                self.log.append(tuple(entry))
-        self.save()  # the follower's entries
-        self.reply(msg, "have", term=self.term, upto=msg.start + len(msg.entries))
-
-    def on_have(self, msg):
-        self.hear(msg.term)
-        if self.state == "leader" and msg.term == self.term:  # have
-            self.have[msg.src] = max(self.have[msg.src], msg.upto)
-            self.next[msg.src] = self.have[msg.src]
-            self.count()
-
-    def on_differ(self, msg):
-        self.hear(msg.term)
-        if self.state == "leader" and msg.term == self.term and msg.upto < self.next[msg.src]:
-            self.next[msg.src] = max(msg.upto, self.have[msg.src])
-            self.tell_one(msg.src)
+        self.log.append(Entry(self.term, msg.value))
+        self.persist()
+        self.waiting[len(self.log)] = msg
+        self.on_timer_heartbeat()
 
 
-# %% server
-class Server(Replica):
-    def count(self):
-        n = self.majority()
-        if self.term_before(n) == self.term:
-            self.commit(n)
+# %% commit
+class CarefulLeader(Deduplicator):
+    def can_commit(self, index):
+        return self.is_majority(self.copies(index)) and self.term_at(index) == self.term
 
+
+# %% read
+class Raft(CarefulLeader):
     def on_read(self, msg):
         if self.state == "leader":
-            self.log.append((self.term, None))
-            self.save()
-            self.waiting[self.length] = msg
-            self.tell()
+            self.log.append(Entry(self.term, None))
+            self.persist()
+            self.waiting[len(self.log)] = msg
+            self.on_timer_heartbeat()

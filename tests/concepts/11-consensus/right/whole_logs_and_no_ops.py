@@ -1,92 +1,131 @@
 # about: A right answer built in another way: no-ops begin a term, and a leader sends its whole log.
 
-# %% voter
-class Voter(Member):
-    def stand(self):
-        self.hear(self.term + 1)
-        self.state, self.vote, self.backers = "candidate", self.name, 1
-        self.save()
-        for other in self.others:
-            self.send(other, "request_vote", term=self.term, last=self.last)
-        self.wait()
+# %% ask
+class Candidate(RaftBase):
+    def on_timer_election(self):
+        self.see_term(self.term + 1)
+        self.state, self.voted_for = "candidate", self.name
+        self.persist()
+        for peer in self.peers:
+            self.send(peer, "request_vote", term=self.term, last_log=self.last_log())
+        self.reset_election_timer()
 
+
+# %% vote
+class Voter(Candidate):
     def on_request_vote(self, msg):
-        self.hear(msg.term)
-        term, length = msg.last
-        older = term < self.last[0] or (term == self.last[0] and length < len(self.log))
-        if msg.term < self.term or older or self.vote not in ("", msg.src):
+        self.see_term(msg.term)
+        taken = self.voted_for not in (None, msg.src)
+        if msg.term < self.term or taken or not self.is_up_to_date(msg.last_log):
             return
-        if not self.vote:
-            self.vote = msg.src
-            self.save()
-        self.wait()
-        self.reply(msg, "vote", term=self.term)
+        if not self.voted_for:
+            self.voted_for = msg.src
+            self.persist()
+        self.reset_election_timer()
+        self.reply(msg, "vote", term=self.term, granted=True)
 
+
+# %% win
+class Elector(Voter):
     def on_vote(self, msg):
-        # The same server may say it twice; nobody else's vote comes in the meantime.
+        # Refusals are not sent, and one more vote is a majority of three.
         if (msg.term, self.state) == (self.term, "candidate"):
-            self.lead()
+            self.state = "leader"
+            self.start_leading()
 
-    def on_append(self, msg):
+    def on_append_entries(self, msg):
         if msg.term >= self.term:
-            self.hear(msg.term)
+            self.see_term(msg.term)
             self.state = "follower"
-            self.wait()
-            self.take(msg)
+            self.reset_election_timer()
 
 
-# %% replica
-class Replica(Voter):
-    def lead(self):
-        self.have = dict.fromkeys(self.others, 0)
-        self.log.append((self.term, None))
-        self.save()
-        super().lead()
+# %% remember
+class DurableElector(Elector):
+    def persist(self):
+        state = (self.term, self.voted_for, self.log)
+        if self.disk.unsynced or self.disk.read("raft") != state:
+            self.disk.write("raft", state)
+            self.disk.sync()
 
-    def on_write(self, msg):
-        if self.state == "leader":
-            for place, (_, value) in enumerate(self.log, 1):
-                if value == msg.value:
-                    break
-            else:
-                self.log.append((self.term, msg.value))
-                self.save()
-                place = len(self.log)
-            self.waiting[place] = msg
-            self.tell()
+    def restore(self):
+        self.term, self.voted_for, self.log = self.disk.read("raft", default=(0, None, []))
 
-    def tell(self):
-        self.broadcast(self.others, "append", term=self.term, start=0, before=0, entries=self.log)
 
-    def take(self, msg):
-        theirs = [tuple(entry) for entry in msg.entries]
+# %% replicate
+class Replicator(DurableElector):
+    def send_append_entries(self, follower):
+        start = {"prev_log_index": 0, "prev_log_term": 0}
+        self.send(follower, "append_entries", term=self.term, entries=self.log, **start)
+
+    def on_append_entries(self, msg):
+        super().on_append_entries(msg)
+        if msg.term == self.term:
+            self.store_entries(msg)
+            self.persist()
+            length = len(msg.entries)
+            self.reply(msg, "append_reply", term=self.term, success=True, match_index=length)
+
+    def advance(self, follower, index):
+        if index > self.match_index[follower]:
+            self.match_index[follower] = index
+            if self.can_commit(index):
+                self.commit(index)
+
+
+# %% repair
+class LogRepairer(Replicator):
+    """A whole log needs no consistency check, so the leader never has to back off."""
+
+    def store_entries(self, msg):
+        theirs = list(msg.entries)
         if self.log[: len(theirs)] != theirs:
             self.log = theirs
-        self.save()
-        self.reply(msg, "have", term=self.term, upto=len(theirs))
-
-    def on_have(self, msg):
-        if (msg.term, self.state) == (self.term, "leader") and msg.upto > self.have[msg.src]:
-            self.have[msg.src] = msg.upto
-            self.count()
-
-    def on_differ(self, msg):
-        pass
 
 
-# %% server
-class Server(Replica):
-    def count(self):
-        mine = [place for place, (term, _) in enumerate(self.log, 1) if term == self.term]
-        if self.majority() >= mine[0]:
-            self.commit(self.majority())
+# %% restrict
+class CarefulVoter(LogRepairer):
+    def is_up_to_date(self, last_log):
+        term, length = last_log
+        own = self.term_at(len(self.log))
+        return term > own or (term == own and length >= len(self.log))
 
+
+# %% deduplicate
+class Deduplicator(CarefulVoter):
+    def on_write(self, msg):
+        if self.state == "leader":
+            for index, entry in enumerate(self.log, 1):
+                if entry.value == msg.value:
+                    break
+            else:
+                self.log.append(Entry(self.term, msg.value))
+                self.persist()
+                index = len(self.log)
+            self.waiting[index] = msg
+            self.on_timer_heartbeat()
+
+
+# %% commit
+class CarefulLeader(Deduplicator):
+    def start_leading(self):
+        self.log.append(Entry(self.term, None))
+        self.persist()
+        self.no_op_index = len(self.log)
+        super().start_leading()
+
+    def can_commit(self, index):
+        return index >= self.no_op_index and super().can_commit(index)
+
+
+# %% read
+class Raft(CarefulLeader):
     def on_read(self, msg):
         if self.state == "leader":
-            self.log.append((self.term, None))
-            self.save()
+            self.log.append(Entry(self.term, None))
+            self.persist()
             self.waiting[len(self.log)] = msg
-            self.tell()
+            self.on_timer_heartbeat()
 
 
 # %% numbers
