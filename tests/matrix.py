@@ -210,7 +210,9 @@ def killed(mutant: Mutant, seeds: tuple[int, ...] = (1, 118)) -> str | None:
         except Stopped as stopped:
             return str(stopped)
         runs = Runs()
-        for check in paid(lab):
+        # Only its own check runs a method that a later step replaces.
+        steps = [check for check in lab.checks if check.step and lab._guide]
+        for check in (*steps, *paid(lab)):
             try:
                 if refuses(lab, check, classes, runs, host.ahead):
                     return check.name

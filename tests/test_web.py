@@ -92,6 +92,17 @@ def test_a_lab_shows_recorded_marks_and_no_solution(lab):
     assert "BEGIN SOLUTION" not in body
 
 
+def test_a_labs_diagram_is_a_list_and_its_link_reaches_the_reference():
+    first, raft = (
+        Lesson(ROOT / "labs" / slug / f"{slug}.ipynb").body()
+        for slug in ("00-your-first-node", "11-consensus")
+    )
+    assert "<li>s1 → s2: <code>request_vote(term=1)</code></li>" in raft
+    assert "sequenceDiagram" not in raft
+    assert "00-your-first-node.html#Reference" in raft
+    assert 'id="Reference"' in page_of("labs/first.html", first).body
+
+
 def test_without_a_package_the_labs_page_says_how_to_run_from_a_clone():
     body = labs_page([]).body
     assert 'id="solving-a-lab"' in body

@@ -76,7 +76,7 @@ class LabPictures:
         if waiting := self._waiting(classes):
             return waiting
         runs: dict[str, tuple[Check, Case]] = {}
-        for check in practice._chosen(self._lab, None):
+        for check in sorted(practice._chosen(self._lab, None), key=lambda one: -one.points):
             for case in self._lab.cases(check, named, hidden=False):
                 if case.attack is None:
                     runs.setdefault(case.name, (check, case))

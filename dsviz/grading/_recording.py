@@ -46,7 +46,7 @@ def _costs(trace: Trace, own: Collection[str], benchmark: Benchmark) -> dict[str
     noun = benchmark.noun or benchmark.operation
     labels = (f"Messages sent per {noun}", f"Disk syncs per {noun}", f"Median {noun} latency")
     if not done:
-        return dict.fromkeys(labels, "none succeeded")
+        return dict.fromkeys(labels, "none succeeded" if trace.history() else "no clients")
     latency = median((op.return_ms or 0.0) - (op.call_ms or 0.0) for op in done)
     values = (f"{len(messages) / len(done):.1f}", f"{syncs / len(done):.1f}", f"{latency:,.0f} ms")
     return dict(zip(labels, values, strict=True))

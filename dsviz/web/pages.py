@@ -51,6 +51,7 @@ PHONE_PICTURE = 460
 
 #: A text's opening paragraph, unless it is a figure or starts a new topic with words in bold.
 _OPENING = re.compile(r'\A<p>(?!<strong>|<a class="picture")')
+_DIAGRAM = re.compile(r"```mermaid\n(.*?)```", re.DOTALL)
 
 LAB = (
     '<p class="told">You can read this lab here. To solve it, '
@@ -59,7 +60,7 @@ LAB = (
     "download this notebook</a>.</p>"
 )
 RECORDED = "Recorded output. This cell runs only in JupyterLab."
-MARKED = "Recorded output of this check for a correct solution."
+MARKED = "Recorded output for a correct solution."
 NOT_HERE = "This cell is needed only in JupyterLab."
 
 RUN = (
@@ -244,9 +245,11 @@ def _add_recorded_checks(cells: list[Cell], solution: Path) -> None:
     """Give the checks of a lab what they printed for its solution, of which they tell nothing."""
     solved = {cell["id"]: cell for cell in cells_of(solution)} if solution.exists() else {}
     for cell in cells:
+        outputs = solved.get(cell["id"], cell).get("outputs", [])
         if cell["cell_type"] == "code" and _source(cell).startswith("check("):
-            outputs = solved.get(cell["id"], cell)["outputs"]
-            cell["outputs"] = [one for one in outputs if one["output_type"] == "stream"]
+            cell["outputs"] = [one for one in outputs if one["output_type"] != "execute_result"]
+        elif cell["cell_type"] == "code" and _source(cell).endswith("lab.demo()"):
+            cell["outputs"] = outputs
 
 
 def _for_print(parts: list[str]) -> str:
@@ -275,13 +278,25 @@ def prose(text: str) -> str:
         formulas.append(f'<span class="wide">{formula}</span>' if found[1] else formula)
         return f"formula{len(formulas) - 1}end"
 
-    made = markdown2html_mistune(MATHS.sub(keep, text))
+    made = markdown2html_mistune(MATHS.sub(keep, _DIAGRAM.sub(_as_list, text)))
     made = re.sub(r"formula(\d+)end", lambda found: formulas[int(found[1])], made)
     made = re.sub(r'(href="[^":]+)\.ipynb', r"\1.html", made)
     made = re.sub(r'<img src="([^"]+\.svg)"[^>]*>', r'<a class="picture" href="\1">\g<0></a>', made)
     return made.replace("<table>", '<div class="wide"><table>').replace(
         "</table>", "</table></div>"
     )
+
+
+def _as_list(diagram: re.Match[str]) -> str:
+    """Return a sequence diagram as a numbered list, because the pages do not load Mermaid."""
+    items = []
+    for line in diagram[1].splitlines():
+        if message := re.fullmatch(r" *(\w+)--?(>>|x)(\w+): (.*)", line):
+            lost = " (lost)" if message[2] == "x" else ""
+            items.append(f"{message[1]} → {message[3]}: `{message[4]}`{lost}")
+        elif note := re.fullmatch(r" *Note \w+(?: of)? ([\w, ]+): (.*)", line):
+            items.append(f"{note[1]}: *{note[2]}*")
+    return "\n".join(f"{number}. {item}" for number, item in enumerate(items, 1))
 
 
 def _source(cell: Cell) -> str:

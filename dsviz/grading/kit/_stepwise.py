@@ -23,7 +23,8 @@ def step(
     `classes` maps the finished classes, which `setting` knows, to those that are written by this
     step. The setting's partners stand in for the rest.
     """
-    check = situations(setting, f"step {id}", 0, *chosen, needs=tuple(classes), step=id)
+    name = f"step {id}: {getattr(chosen[0], 'name', 'aimed faults')}"  # a step may have several
+    check = situations(setting, name, 0, *chosen, needs=tuple(classes), step=id)
     return with_classes_named(check, classes)
 
 

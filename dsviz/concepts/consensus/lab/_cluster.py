@@ -91,6 +91,14 @@ def reelected(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(scenario, nodes={"cv": late, **scenario.nodes, "cx": old})
 
 
+def reelected_with_more_writes(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return the same with late writes that fill the indexes of the three old entries again."""
+    scenario = reelected(classes, seed, over)
+    writes = tuple(Op("write", "log", f"v{i}", "s1", 720) for i in (1, 2, 3))
+    late = Insists(operations=writes, timeout=over + WITHIN)
+    return replace(scenario, nodes={**scenario.nodes, "cv": late})
+
+
 def reelected_without_restart(classes: Classes, seed: int, over: float) -> Scenario:
     """Return figure 8 with three old writes and a late one, which are each sent once, to s1."""
     scenario = figure8(classes, seed, over)

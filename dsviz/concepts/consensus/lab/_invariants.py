@@ -17,6 +17,7 @@ NEW_TERM = "a candidate starts a new term"
 ONE_VOTE = "one vote per term"
 GRANTS = "a server votes and then waits"
 MAJORITY = "a leader has a majority"
+LAST_ENTRY = "a reply names the last entry of its request"
 MATCHING = "a follower acknowledges only matching entries"
 CONFIRMED = "a read waits for a confirmation"
 COMMITTED = "only committed writes are acknowledged"
@@ -130,6 +131,20 @@ def leads_with_a_majority(trace: Trace) -> Verdict:
             did = f"acted as the leader of term {step.field('term')}"
             return step.violates(MAJORITY, did, "but had no other server's vote for that term")
     return Verdict(MAJORITY, "ok", "Every leader had the votes of a majority.")
+
+
+def reports_the_last_entry(trace: Trace) -> Verdict:
+    """Check that a success has the index of its request's last entry as its `match_index`."""
+    last: dict[int, int] = {}  # by request
+    for step in timeline(trace):
+        if step.receives("append_entries"):
+            last[step.data.id] = step.data.prev_log_index + len(step.data.entries)
+        elif step.sends("append_reply") and step.field("success"):
+            index = step.field("match_index")
+            if index != last.get(step.data.re, index):
+                but = f"but the request ended at index {last[step.data.re]}"
+                return step.violates(LAST_ENTRY, f"replied with match_index={index}", but)
+    return Verdict(LAST_ENTRY, "ok", "Every success named the last entry of its request.")
 
 
 def acknowledges_what_matches(trace: Trace) -> Verdict:

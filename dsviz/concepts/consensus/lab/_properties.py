@@ -22,6 +22,7 @@ def one_leader(trace: Trace) -> Verdict:
         term, leader = field(event.data, "term"), event.data.src
         if led.setdefault(term, leader) != leader:
             said = f"{led[term]} and {leader} both acted as the leader of term {term}"
+            said += f" by {event.time:,.0f} ms"
             return Verdict(name, "violated", said, event.time, (event.seq,), label=label)
     return Verdict(name, "ok", "No term had more than one leader.", label=label)
 
@@ -105,6 +106,7 @@ RULES = {
     invariants.GRANTS: Rule(2),
     "somebody leads": Rule(2),
     "saved first": Rule(3, "If the power fails just after this message, what is on the disk?"),
+    invariants.LAST_ENTRY: Rule(4, "Count from prev_log_index. How many entries follow it?"),
     "acked records survive": Rule(4),
     "what was read stays": Rule(4),
     "failed means absent": Rule(4),
@@ -118,12 +120,14 @@ RULES = {
     "no record twice": Rule(7, "Clients retry. Do you look for the value before you append it?"),
     invariants.COMMITTED: Rule(
         8,
-        "Which replies did the leader count, from which term were they, and from which term is "
-        "the entry that they confirm?",
+        "Which index did the request wait for? Which replies did the leader count, from which term "
+        "were they, and from which term is the entry that they confirm?",
     ),
     "reads are new": Rule(9),
     invariants.CONFIRMED: Rule(
-        9, "Could another leader have been elected since that confirmation?"
+        9,
+        "Does the read wait for something that is sent after it arrived? Could another leader have "
+        "been elected since that confirmation?",
     ),
     "no errors": Rule(10),
     "comes to rest": Rule(10),

@@ -12,6 +12,7 @@ from dsviz.concepts.consensus.lab._cluster import (
     electorate,
     figure8,
     reelected,
+    reelected_with_more_writes,
     reelected_without_restart,
 )
 from dsviz.concepts.consensus.lab._properties import ELECTED, JUDGED
@@ -205,6 +206,14 @@ STALE = Situation(
     ],
     setting=REELECTED,
 )
+STALE_AFTER_BACKOFF = replace(
+    STALE,
+    faults=lambda at: [
+        Delay(360, "s3", "s1", at + 275, 65) if isinstance(fault, Delay) else fault
+        for fault in STALE.faults(at)
+    ],
+    setting=replace(FIGURE8, cluster=reelected_with_more_writes),
+)  # a leader that goes back one entry at a time gets its first success later
 LEADS_AGAIN = Situation(
     "a leader is reelected after its log was overwritten, without a restart",
     "What does this leader still remember from its earlier terms, and is that still true?",
@@ -221,7 +230,7 @@ LEADS_AGAIN = Situation(
     ],
     setting=replace(FIGURE8, cluster=reelected_without_restart),
 )
-OVERWRITES = (ERASED, STALE, LEADS_AGAIN)
+OVERWRITES = (ERASED, STALE, STALE_AFTER_BACKOFF, LEADS_AGAIN)
 ADVERSARY = Adversary(
     SERVERS,
     (

@@ -7,7 +7,7 @@ from functools import partial
 
 from dsviz.concepts.consensus.lab import _invariants as invariants
 from dsviz.concepts.consensus.lab._cluster import EVERY, SERVERS, WITHIN, App, cluster
-from dsviz.concepts.consensus.lab._properties import ELECTED, JUDGED, REPLICATED
+from dsviz.concepts.consensus.lab._properties import ELECTED, JUDGED, REPLICATED, somebody_leads
 from dsviz.concepts.consensus.lab._situations import (
     CALM,
     CHOOSES,
@@ -21,7 +21,7 @@ from dsviz.concepts.consensus.lab._situations import (
 from dsviz.grading.kit import Setting, Situation, promises, step
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
-from dsviz.sim.faults import Crash, Cut, Delay, Partition, PowerLoss, Restart
+from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Partition, PowerLoss, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
@@ -55,10 +55,11 @@ def _few_writes(classes: Classes, seed: int, over: float) -> Scenario:
     return Scenario("three servers", nodes, times[-1] + WITHIN + 80, Network(2.0))
 
 
-def _named(*beginnings: str) -> list[Situation]:
+def _named(*beginnings: str, setting: Setting | None = None) -> list[Situation]:
     """Return the graded situations whose names begin with these words."""
     known = (*ELECTIONS, *LOGS)
-    return [next(one for one in known if one.name.startswith(start)) for start in beginnings]
+    found = (next(one for one in known if one.name.startswith(start)) for start in beginnings)
+    return [replace(one, setting=setting) for one in found]
 
 
 ASKING = Setting(_first_elections, (no_errors, invariants.starts_a_new_term), ("Raft",))
@@ -79,7 +80,10 @@ RETRYING = Setting(_few_writes, REPLICATED, ("Raft",))
 WRITING = replace(
     RETRYING,
     promises=(
-        *(one for one in REPLICATED if one is not promises.no_record_twice),
+        *REPLICATED[:3],
+        invariants.reports_the_last_entry,
+        somebody_leads,
+        *(one for one in REPLICATED[3:] if one is not promises.no_record_twice),
         invariants.acknowledges_what_is_committed,
     ),
 )
@@ -124,25 +128,54 @@ SLOW_REPLIES = Situation(
     lambda at: [Delay(40, follower, "s1", at, 60) for follower in SERVERS[1:]],
 )
 BLACKOUT = Situation(
-    "all three servers lose power",
+    "all three servers lose power, and the leader stays down",
     "Only the disks are left. Does a follower persist new entries before it replies, and do "
     "persist and restore include the log?",
+    lambda at: [PowerLoss(SERVERS, 190), Restart("s2", 195), Restart("s3", 195)],
+)
+DEPOSED = Situation(
+    "the leader is partitioned and replaced",
+    "When the partition heals, a request from the old term can still arrive. Does a follower "
+    "store entries only on success?",
+    lambda at: [Partition(("s1",), ("s2", "s3"), 215, 120)],
+)
+CONFLICT = Situation(
+    "an old leader returns with different entries at the same indexes",
+    "Its log is long enough, but holds other entries. Do you compare the terms, and delete the "
+    "conflicting entry itself?",
     lambda at: [
-        fault for server in SERVERS for fault in (PowerLoss(server, 180), Restart(server, 185))
+        Partition(("s1",), ("s2", "s3"), at, 60),
+        Crash("s1", at + 60),
+        Crash("s2", at + 180),
+        Restart("s2", at + 181),
+        Restart("s1", at + 340),
+        PowerLoss(("s2", "s3"), at + 400),  # so that s1 leads, and its log is read
+        *(Restart(server, at + 401) for server in ("s2", "s3")),
     ],
 )
 MISSED_ENTRIES = Situation(
     "a follower has missed entries when a new leader takes over",
     "The new leader assumes that the follower has its whole log. Does the follower reject the "
-    "request, and does the leader then go back until the logs match?",
+    "request, does the leader go back until the logs match, and does each entry end up at its own "
+    "index?",
     lambda at: [Crash("s3", at), Restart("s3", at + 70), Crash("s1", at + 70)],
 )
 FAR_BEHIND = Situation(
     "a follower is many entries behind the new leader",
     "The leader needs this follower for a majority. Does it retry at once after a rejection, "
     "or does it go back only one entry per heartbeat?",
-    lambda at: [Crash("s3", 60), Restart("s3", at + 560), Crash("s1", at + 560)],
+    lambda at: [Crash("s3", 60), Restart("s3", at + 1000), Crash("s1", at + 1000)],
     setting=BUSY,
+)
+LONGER_BUT_OLDER = Situation(
+    "a deposed leader with a longer log asks for votes",
+    "Its log is longer, but ends in an earlier term. Which of the two do you compare first?",
+    lambda at: [
+        Partition(("s1",), ("s2", "s3"), at, 200),
+        Duplicate(1.0, "app", "s1", 165, 10),  # so s1 has two copies of w3, and never gets w4
+        Cut("app", "s1", 195, 120),
+        Crash("s2", at + 199),
+    ],
 )
 LATE_APPEND = Situation(
     "an old AppendEntries arrives after a newer one",
@@ -179,7 +212,16 @@ CHECKS = (
         {"Raft": "DurableElector"},
         *_named("a follower loses power after", "a candidate loses", "the leader crashes and"),
     ),
-    step("replicate", WRITING, {"Raft": "Replicator"}, CALM, LOST_APPEND, SLOW_REPLIES, BLACKOUT),
+    step(
+        "replicate",
+        WRITING,
+        {"Raft": "Replicator"},
+        CALM,
+        LOST_APPEND,
+        SLOW_REPLIES,
+        BLACKOUT,
+        DEPOSED,
+    ),
     step(
         "repair",
         WRITING,
@@ -187,21 +229,29 @@ CHECKS = (
         MISSED_ENTRIES,
         FAR_BEHIND,
         LATE_APPEND,
-        *_named("a partitioned leader", "a deposed leader"),
+        CONFLICT,
+        *_named("a deposed leader"),
+        *_named("a partitioned leader", setting=BUSY),
     ),
     step(
         "restrict",
         WRITING,
         {"Raft": "CarefulVoter"},
-        *_named("a follower with a stale log", "the leader changes", "a server with a stale log"),
+        *_named("a follower with a stale log", "a server with a stale log"),
+        LONGER_BUT_OLDER,
     ),
     step(
         "deduplicate",
-        RETRYING,
+        replace(RETRYING, promises=(*REPLICATED, invariants.acknowledges_what_is_committed)),
         {"Raft": "Deduplicator"},
         LOST_RESPONSES,
-        RETRY_ELSEWHERE,
         SLOW_REPLIES,
+    ),
+    step(  # after a change of leader, only step 9 makes an acknowledgment safe
+        "deduplicate",
+        RETRYING,
+        {"Raft": "Deduplicator"},
+        RETRY_ELSEWHERE,
         *_named("the leader loses power"),
     ),
     step("commit", COMMITTING, {"Raft": "CarefulLeader"}, *OVERWRITES),

@@ -93,6 +93,12 @@ class Buyer(OpenLoop):
         self.answer("ok", getattr(msg, "receipt", None), msg.re)
 
 
+class Auditor(OpenLoop):
+    """Reads the ledger and the charges at the end of a run."""
+
+    shows = ()  # type: ignore[assignment]
+
+
 class Careless(Buyer):
     """An app of somebody else, which uses a key for two payments. It tries again as well."""
 
@@ -143,7 +149,7 @@ def cluster(classes: Classes, seed: int, over: float, every: int = 35) -> Scenar
     """Buyers, an app and two APIs; in the end all is read. Somebody buys when situations begin."""
     until = int(over + SETTLED) + 60
     buys = tuple(
-        Op("buy", "goods", 10 + i - (i % 4 == 1), "app", at)  # now and then two for the same amount
+        Op("buy", "", 10 + i - (i % 4 == 1), "app", at)  # now and then two for the same amount
         for i, at in enumerate(range(int(BEGIN) - 140 + seed % 20, until, every))
     )
     end = until + SETTLED
@@ -154,7 +160,7 @@ def cluster(classes: Classes, seed: int, over: float, every: int = 35) -> Scenar
         **dict.fromkeys(APIS, classes["Checkout"]()),
         "db": Db(),
         "psp": Psp(),
-        "audit": OpenLoop(operations=reads),
+        "audit": Auditor(operations=reads),
     }
     return Scenario("a shop", nodes, end + 20, Network(2.0))
 

@@ -77,7 +77,22 @@ def left_alone(story: Story) -> str | None:
     return f"at {left.time:,.0f} ms {left.node} {said}" if left else None
 
 
+def _expected_no_row(trace: Trace, verdict: Verdict) -> str | None:
+    """Return who asked for a ledger entry only if there is no row, after writing one itself."""
+    if verdict.check not in ("each is paid once", "it goes on"):
+        return None
+    inserted = set()
+    for event in trace.select("deliver", kind="write"):
+        write = event.data
+        if write.expected is None and write.ledger_entry is None:
+            inserted.add(write.request)
+        elif write.expected is None and write.request in inserted:
+            return f"at {event.time:,.0f} ms the write of {event.peer} expected no row at all"
+    return None
+
+
 HINTS = (
+    Hint("expected no row", "The second write has to expect the started row.", _expected_no_row),
     told("many names", "Every attempt must send the provider the same key.", many_names),
     told("booked again", "Write the entry only if the row is still unfinished.", booked_again),
     told("left alone", "The server that started it may have crashed, so resume it.", left_alone),

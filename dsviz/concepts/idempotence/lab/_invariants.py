@@ -15,6 +15,8 @@ OK_IS_TRUE = "ok means charged and in the ledger"
 FAIL_IS_TRUE = "only a reused key fails"
 ONE_AMOUNT = "one amount per key"
 SAME_REQUEST = "a retry repeats its request"
+ALTERNATES = "a retry goes to the other server"
+ANSWERED_ONCE = "the buyer gets one response"
 CHARGED_ONCE = "one charge for each key"
 REFUSED = "a reused key is refused"
 EXPIRED = "an expired key is not used again"
@@ -68,7 +70,7 @@ def retries_repeat_the_request(trace: Trace) -> Verdict:
         elif step.sends("pay") and step.node == "app":
             key, created_at = step.field("key"), step.field("created_at")
             did, buy = f"sent the payment {key}", bought.get(step.event)
-            if buy is not None and key in first:
+            if buy is not None and first.get(key, buy) != buy:
                 return step.violates(SAME_REQUEST, did, "but another purchase already has that key")
             if buy is None and key not in first:
                 return step.violates(SAME_REQUEST, did, "but its first attempt had another key")
@@ -80,6 +82,30 @@ def retries_repeat_the_request(trace: Trace) -> Verdict:
                 but = f"but with created_at={created_at}, and the purchase was made at "
                 return step.violates(SAME_REQUEST, did, f"{but}{began.time:,.0f} ms")
     return Verdict(SAME_REQUEST, "ok", "Every retry repeated its first attempt.")
+
+
+def buyer_is_answered_once(trace: Trace) -> Verdict:
+    """Check that the app replies to each purchase only once."""
+    answered = set()
+    for step in timeline(trace):
+        if step.sends("ok", "fail") and step.data.dst == "buyer":
+            if step.data.re in answered:
+                return step.violates(ANSWERED_ONCE, "answered a purchase", "for the second time")
+            answered.add(step.data.re)
+    return Verdict(ANSWERED_ONCE, "ok", "No purchase was answered twice.")
+
+
+def retries_alternate(trace: Trace) -> Verdict:
+    """Check that the app never sends a payment to the same server twice in a row."""
+    previous: dict[Any, str] = {}  # by key
+    for step in timeline(trace):
+        if step.sends("pay") and step.node == "app":
+            key, server = step.field("key"), step.data.dst
+            if previous.get(key) == server:
+                did = f"sent the payment {key} to {server}"
+                return step.violates(ALTERNATES, did, "although its last attempt went there too")
+            previous[key] = server
+    return Verdict(ALTERNATES, "ok", "Every retry went to the other server.")
 
 
 def one_charge_per_key(trace: Trace) -> Verdict:

@@ -74,9 +74,15 @@ PROMISES = (
 )
 RULES = {
     "receipts are good": Rule(1, "Does each purchase have a key of its own at every step?"),
-    invariants.OK_IS_TRUE: Rule(1, "Which response tells you that the ledger has the entry?"),
+    invariants.OK_IS_TRUE: Rule(
+        1, "Which response proves this? Do you ask for it, wait for it, and pass its receipt on?"
+    ),
     "it goes on": Rule(2),
-    invariants.SAME_REQUEST: Rule(3, "Do you choose these once, when the buyer taps Pay?"),
+    invariants.ANSWERED_ONCE: Rule(1, "Is the purchase removed when its first response arrives?"),
+    invariants.ALTERNATES: Rule(2, "Does each purchase count its own attempts?"),
+    invariants.SAME_REQUEST: Rule(
+        3, "Each purchase needs a new key, and its retries must repeat the first attempt."
+    ),
     invariants.CHARGED_ONCE: Rule(3),
     "each is paid once": Rule(3),
     invariants.FAIL_IS_TRUE: Rule(4, "A timeout is not a failure: the card may have been charged."),
@@ -84,8 +90,8 @@ RULES = {
     invariants.REFUSED: Rule(5, "Does “fail” get from the API server all the way to the sender?"),
     invariants.EXPIRED: Rule(
         6,
-        "A request can grow old on its way to the API or on its way to db. Is its age checked "
-        "at both points, and does every retry carry the time of the first attempt?",
+        "How old is the request at that moment, counted from its first attempt? It can grow old on "
+        "its way to the server, and also while the server waits for db.",
     ),
     "no errors": Rule(7),
     "comes to rest": Rule(7),

@@ -7,7 +7,15 @@ from functools import partial
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.idempotence.lab import _invariants as invariants
-from dsviz.concepts.idempotence.lab._cluster import APIS, KEEP, SETTLED, Buyer, Careless, cluster
+from dsviz.concepts.idempotence.lab._cluster import (
+    APIS,
+    KEEP,
+    SETTLED,
+    Auditor,
+    Buyer,
+    Careless,
+    cluster,
+)
 from dsviz.concepts.idempotence.lab._properties import PROMISES, receipts_are_good
 from dsviz.concepts.idempotence.lab._situations import CALM, DIES, RUNS, UNFINISHED, slow_link
 from dsviz.grading.kit import Setting, Situation, step
@@ -16,7 +24,6 @@ from dsviz.grading.lab import Classes, Property
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Pause, Restart
 from dsviz.sim.node import Op
-from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
@@ -27,10 +34,10 @@ BOTH_UP = 60.0  # ms for which the first attempt of each purchase is affected by
 def shop(classes: Classes, seed: int, over: float, amounts: tuple[int, ...] = (30,)) -> Scenario:
     """Return a run that is small enough to follow, with a purchase every 20 ms."""
     made = cluster(classes, seed, over)
-    buys = tuple(Op("buy", "goods", n, "app", FIRST + 20 * i) for i, n in enumerate(amounts))
+    buys = tuple(Op("buy", "", n, "app", FIRST + 20 * i) for i, n in enumerate(amounts))
     end = max(over, buys[-1].at or 0) + 130
     reads = (Op("read", "ledger", to="db", at=end), Op("read", "charges", to="psp", at=end))
-    changed = {"buyer": Buyer(operations=buys, timeout=5000.0), "audit": OpenLoop(operations=reads)}
+    changed = {"buyer": Buyer(operations=buys, timeout=5000.0), "audit": Auditor(operations=reads)}
     return replace(made, nodes={**made.nodes, **changed}, duration=end + 10)
 
 
@@ -69,6 +76,7 @@ def _early(*amounts: int) -> Setting:
         invariants.retries_repeat_the_request,
         invariants.one_charge_per_key,
         invariants.unknown_is_not_failed,
+        invariants.buyer_is_answered_once,
         receipts_are_good,
         every_purchase_is_answered,
     )
@@ -121,13 +129,14 @@ TWO_SERVERS = Situation(
     "that it finds?",
     lambda at: [Delay(48, "app", api, at, 10) for api in APIS],
 )
+SECOND_WRITER = replace(LOST_RESPONSE, advice=TWO_SERVERS.advice)
 DUPLICATE_REQUESTS = Situation(
     "requests arrive twice",
     "Both copies reach the same step at the same time. Let the compare-and-set pick one.",
     lambda at: [Duplicate(1.0, "app", api, at, BOTH_UP) for api in APIS],
 )
 CRASH_AFTER_CHARGE = Situation(
-    "the server crashes after the card is charged",
+    "the servers crash after the card is charged",
     "The retry finds a started row. Does it finish the payment?",
     lambda at: [f for api in APIS for f in (Crash(api, at + 11), Restart(api, at + 30))],
 )
@@ -169,18 +178,27 @@ CHECKS = (
         FOLLOW_ONE,
         DUPLICATE_RESPONSES,
     ),
-    step("retry", THREE, _with("BasicCheckout"), LOST_REQUEST, *STAYS_DOWN, FOLLOW_ONE),
+    step(
+        "retry",
+        replace(
+            THREE, promises=(*THREE.promises[:2], invariants.retries_alternate, *THREE.promises[2:])
+        ),
+        _with("BasicCheckout"),
+        LOST_REQUEST,
+        *STAYS_DOWN,
+        FOLLOW_ONE,
+    ),
     step("key", ONE, _with("KeyedCheckout"), LOST_RESPONSE, replace(CALM, setting=THREE)),
     step("timeout", ONE, _with("PatientCheckout"), SILENT_PROVIDER),
     step(
-        "ledger", BOOKING, _with("LedgerCheckout"), LOST_RESPONSE, TWO_SERVERS, DUPLICATE_REQUESTS
+        "ledger", BOOKING, _with("LedgerCheckout"), SECOND_WRITER, TWO_SERVERS, DUPLICATE_REQUESTS
     ),
     step(
         "start",
         REUSING,
         _with("RecordingCheckout"),
         replace(FOLLOW_ONE, name="another app reuses a key"),
-        replace(LOST_RESPONSE, advice=TWO_SERVERS.advice),
+        SECOND_WRITER,
         DUPLICATE_REQUESTS,
     ),
     step(

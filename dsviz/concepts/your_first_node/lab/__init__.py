@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dsviz.concepts.your_first_node.lab._demo import BENCHMARK, DEMO
+from dsviz.concepts.your_first_node.lab._hints import HINTS
 from dsviz.concepts.your_first_node.lab._properties import RULES
 from dsviz.concepts.your_first_node.lab._situations import GRADED, HIDDEN
 from dsviz.concepts.your_first_node.lab._steps import CHECKS
@@ -14,6 +15,7 @@ LAB = stepwise_lab(
     (*CHECKS, *GRADED, HIDDEN),
     DEMO,
     BENCHMARK,
+    hints=HINTS,
     visible_seeds=(1, 2, 3),
     rules=RULES,
 )

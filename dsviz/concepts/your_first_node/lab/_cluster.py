@@ -32,7 +32,7 @@ class GivenClient(Node):
 
     def on_sale(self, msg: Message) -> None:
         self.sale = msg
-        self.send("s1", "add", request_id="client-1", amount=msg.amount)
+        self.send("s1", "add", request_id=f"client-{msg.id}", amount=msg.amount)
 
     def on_added(self, msg: Message) -> None:
         self.reply(self.sale, "ok")

@@ -14,7 +14,7 @@ from dsviz.sim.scenario import Scenario
 
 
 def _one_sale(classes: Classes) -> Scenario:
-    faults = (Cut("s1", "client", 10, 10), PowerLoss("s1", 30), Restart("s1", 42))
+    faults = (Cut("s1", "client", 14.5, 5), PowerLoss("s1", 30), Restart("s1", 42))
     return replace(shop((5,), 1, classes, 1, 0, 75), name="The finished shop", faults=faults)
 
 

@@ -27,7 +27,7 @@ def replies_name_the_request(trace: Trace) -> Verdict:
     """Check that `added` has the request's id, and that the user's `ok` waits for it."""
     ids: dict[int, object] = {}  # by the id of a sale or an add message: its request id
     sales: dict[int, int] = {}  # by event: the sale that it delivered
-    added = set()
+    added, confirmed = set(), set[int]()
     for step in timeline(trace):
         msg = step.data
         if step.receives("sale"):
@@ -39,8 +39,14 @@ def replies_name_the_request(trace: Trace) -> Verdict:
             return step.violates(REPLIES, "replied “added”", but)
         elif step.receives("added"):
             added.add(step.field("request_id"))
-        elif step.sends("ok") and step.node == "client" and ids.get(msg.re, step.time) not in added:
-            return step.violates(REPLIES, "replied “ok”", "before s1 had confirmed that sale")
+        elif step.sends("ok") and step.node == "client":
+            if msg.dst != "user":
+                return step.violates(REPLIES, f"replied “ok” to {msg.dst}", "but not to the sale")
+            if msg.re not in ids or ids[msg.re] not in added:
+                return step.violates(REPLIES, "replied “ok”", "before s1 had confirmed that sale")
+            if msg.re in confirmed:
+                return step.violates(REPLIES, "replied “ok”", "but had already confirmed that sale")
+            confirmed.add(msg.re)
     return Verdict(REPLIES, "ok", "Every reply named its request.")
 
 
@@ -112,8 +118,8 @@ def snapshot_is_durable_first(trace: Trace) -> Verdict:
         if step.what == "synced":
             unsynced.clear()
         elif step.what == "write" and step.event in unsynced:
-            but = f"before its change to “{unsynced[step.event]}” was synced"
-            return step.violates(SNAPSHOT, f"changed the file “{step.data}”", but)
+            but = f"before it had synced its previous one, to “{unsynced[step.event]}”"
+            return step.violates(SNAPSHOT, "made the next change to its disk", but)
         elif step.what == "write" and str(step.data).startswith("snapshot"):
             unsynced[step.event] = step.data
     return Verdict(SNAPSHOT, "ok", "The snapshot was durable before the log was truncated.")
@@ -130,7 +136,9 @@ DURABLE = (*COUNTED, promises.saves_before_sending(SYNCED, SYNCED, ("added",)))
 COMPACTED = (*DURABLE, log_stays_short, snapshot_is_durable_first)
 JUDGED = (*COMPACTED, peers_know_the_total)
 RULES = {
-    REPLIES: Rule(1, "Does each sale have its own request id, and does the reply carry it back?"),
+    REPLIES: Rule(
+        1, "Does “added” carry the request id back, and does the client answer that sale once?"
+    ),
     CONFIRMED: Rule(1),
     STOPS: Rule(1, "Does each sale have its own request id, and is its timer canceled?"),
     EXACT: Rule(2),

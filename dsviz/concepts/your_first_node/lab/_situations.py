@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 
 from dsviz.check.random_search.chaos import Schedule
@@ -29,7 +30,7 @@ LOST_REQUEST = Situation(
 )
 LOST_RETRY = Situation(
     "a request and its first retries are lost",
-    "A timer fires only once. Does each attempt set it again?",
+    "A timer fires only once. Does each attempt set it again, and a reply cancel only its own?",
     lambda at: [Cut("client", "s1", at, 130)],
 )
 DUPLICATE_REPLY = Situation(
@@ -61,6 +62,15 @@ LATE_POWER_FAILURE = Situation(
     "the server loses power after taking a snapshot",
     "The log has been truncated. Does the file “snapshot” have all the sales that were in it?",
     lambda at: [PowerLoss("s1", at + 140), Restart("s1", at + 145)],
+)
+INTERRUPTED_SYNC = Situation(
+    "a crash interrupts a sync, and the power fails later",
+    "The restarted server reads a record that is not durable yet. Does it sync before it replies?",
+    lambda at: [
+        *(Crash("s1", at + 4.5), Restart("s1", at + 10)),
+        *(PowerLoss("s1", at + 90), Restart("s1", at + 95)),
+    ],
+    setting=replace(RUNS, cluster=partial(shop, SALES[:1], 3)),
 )
 LOST_TOTALS = Situation(
     "reports to the other servers are lost",
@@ -94,6 +104,7 @@ GRADED = (
         RETRY_AFTER_CRASH,
         POWER_FAILURE,
         LATE_POWER_FAILURE,
+        INTERRUPTED_SYNC,
         AIMED,
     ),
 )

@@ -31,7 +31,7 @@ def _with(server: str, client: str = "Client") -> dict[str, str]:
 
 THREE = _small(3, COUNTED)
 CHECKS = (
-    step("reply", _small(1, COUNTED, 20), {"Server": "BasicServer"}, CALM),
+    step("reply", _small(2, COUNTED, 20), {"Server": "BasicServer"}, CALM),
     step(
         "send",
         _small(3, COUNTED, 20),
