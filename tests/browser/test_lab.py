@@ -45,3 +45,26 @@ def test_a_learner_sees_three_different_results_and_opens_the_hints(open_noteboo
     results.nth(2).get_by_role("button", name="Compare with the solution").click()
     expect(results.nth(2).get_by_role("group", name="Your code")).to_be_visible()
     assert page.errors == []
+
+
+RESTARTS = """
+from dsviz import Crash, Node, Player, Restart, Scenario, Verdict
+
+class Server(Node):
+    role = "server"
+    shows = ("state",)
+
+    def on_start(self):
+        self.state = "follower"
+
+late = lambda trace: Verdict("it ends", "violated", "nothing happened", 900.0)
+faults = (Crash("s1", 10), Restart("s1", 20))
+Player(Scenario("a restart", {"s1": Server, "s2": Server}, 900, faults=faults, checks=(late,)))
+"""
+
+
+def test_a_restarted_node_keeps_its_label_and_a_late_violation_stays_on_the_axis(open_notebook):
+    player = open_notebook([RESTARTS]).locator(".ds-player")
+    expect(player).to_be_visible(timeout=30_000)
+    assert player.evaluate("root => root.player.stage.labelBoxes.map(Boolean)") == [True, True]
+    assert player.evaluate("root => root.player.run.duration") == 900
