@@ -130,7 +130,7 @@ def solution_cells():
         known = lines_of("\n".join(handed_out.values()))
         for cell in LABS[slug].classes.values():
             found[slug, cell] = lines_of(solution.cells[cell]) - known
-    return found
+    return {place: lines for place, lines in found.items() if lines}  # a step may be very short
 
 
 def copies(texts):
@@ -144,8 +144,13 @@ def copies(texts):
     }
 
 
-# Lesson 20 teaches the shard and the mover that its lab asks for.
+# Lesson 20 teaches the shard and the mover that its lab asks for. Lab 11 rebuilds its lesson before
+# it goes beyond it.
 TAUGHT = {
+    *(
+        ("11-consensus", step, "dsviz/notebooks/course/11-consensus.ipynb")
+        for step in ("vote", "win", "remember", "repair", "restrict", "commit")
+    ),
     ("20-database-sharding", "shard", "dsviz/concepts/database_sharding/nodes.py"),
 }
 
