@@ -8,6 +8,7 @@ import pytest
 from classroom.test_platforms import OTHER, table
 from classroom.test_students import put
 
+from dsviz.classroom.columns import _fit
 from dsviz.classroom.gradebook import fill
 from dsviz.classroom.platforms import owners
 from dsviz.classroom.roster import Roster
@@ -360,3 +361,8 @@ def test_the_command_stops_before_grading_and_its_advice_works(tmp_path, monkeyp
         command += option
     assert main(command) == 0
     assert column(table("graded/gradebook.csv"), "Lab 10 (702)") == ["0", "0", "", ""]
+
+
+@pytest.mark.parametrize(("title", "fits"), [("Lab 0", True), ("Lab 00", True), ("Lab 3", False)])
+def test_lab_00_takes_only_a_column_with_its_number(title, fits):
+    assert bool(_fit(title, "00-your-first-node")) is fits
