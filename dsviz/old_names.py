@@ -19,6 +19,7 @@ MODULES = {
     "check.ahead": "check.linearizability_search.ahead",
     "check.chaos": "check.random_search.chaos",
     "concepts.consensus.lab_invariants": "concepts.consensus.lab._invariants",
+    "concepts.eventual_consistency.lab_invariants": "concepts.eventual_consistency.lab._invariants",
     "concepts.idempotence.lab.hints": "concepts.idempotence.lab._hints",
     "concepts.idempotence.lab.invariants": "concepts.idempotence.lab._invariants",
     "check.counterexample": "check.exhaustive.counterexample",

@@ -73,7 +73,7 @@ def first_blamed(slug, name):
 
 def test_a_helper_that_the_replacement_bypasses_is_named_with_its_caller():
     found = first_blamed("07-eventual-consistency", "saves_only_adds")
-    assert found == ["Site.on_remove", "Site.change"]
+    assert found == ["RemovingCart.on_remove", "AddingCart.change"]
 
 
 @pytest.mark.parametrize(
@@ -91,7 +91,7 @@ def test_a_method_whose_replacement_tolerates_a_partners_fault_is_not_named(slug
 @pytest.mark.parametrize(
     ("slug", "name", "method"),
     [
-        ("07-eventual-consistency", "removal_is_not_counted", "Site.on_remove"),
+        ("07-eventual-consistency", "removal_is_not_counted", "RemovingCart.on_remove"),
         ("03-failover", "late_log_shortens_the_list", "Server.on_log"),
         ("11-consensus", "timer_reset_on_any_request", "Voter.on_request_vote"),
     ],

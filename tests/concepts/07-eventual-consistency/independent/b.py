@@ -1,50 +1,92 @@
-# design: Merging goes by the version vectors, old news is skipped, and an add replaces older marks.
-# %% site
-class Site(Copy):
-    def covers(self, token):
-        return all(self.seen[site] >= token.get(site, 0) for site in SITES)
-
-    def knows(self, seen, mark):
-        return int(mark[1:]) <= seen[mark[0]]
-
+# design: Merging goes by the version vectors, old news is skipped, and an add replaces older tags.
+# %% add
+class AddingCart(CartBase):
     def change(self, msg, present):
-        number = self.seen[self.name] + 1
-        self.seen = {**self.seen, self.name: number}
-        old = [mark for mark in self.marks if self.marks[mark] == msg.value]
-        self.removed = [*self.removed, *old]
-        self.marks = {mark: item for mark, item in self.marks.items() if mark not in old}
+        number = self.vector[self.name] + 1
+        self.vector = {**self.vector, self.name: number}
+        old = [tag for tag in self.added if self.added[tag] == msg.value]
+        self.tombstones = {*self.tombstones, *old}
+        self.added = {tag: item for tag, item in self.added.items() if tag not in old}
         if present:
-            self.marks[self.name + str(number)] = msg.value
+            self.added[self.name + str(number)] = msg.value
         self.save()
-        self.reply(msg, "ok", token=self.seen)
+        self.reply(msg, "ok", token=self.vector)
 
     def on_add(self, msg):
         self.change(msg, True)
 
+
+# %% merge
+class MergingCart(AddingCart):
+    def merge(self, state):
+        self.added = {**self.added, **state.added}
+
+
+# %% remove
+class RemovingCart(MergingCart):
     def on_remove(self, msg):
         self.change(msg, False)
 
-    def on_read(self, msg):
-        self.waiting.append(msg)
-        self.serve()
 
-    def serve(self):
-        for read in self.waiting:
-            if self.covers(read.token):
-                self.reply(read, "ok", value=self.items, token=self.seen)
-        self.waiting = [read for read in self.waiting if not self.covers(read.token)]
+# %% tombstones
+class ORSetCart(RemovingCart):
+    def merge(self, state):
+        tombstones = set(self.tombstones) | set(state.tombstones)
+        added = {**self.added, **state.added}
+        self.added = {tag: item for tag, item in added.items() if tag not in tombstones}
+        self.tombstones = tombstones
 
-    def on_state(self, msg):
-        if self.covers(msg.seen):
+
+# %% vector
+class VersionedCart(ORSetCart):
+    def covers(self, token):
+        return all(self.vector[name] >= token.get(name, 0) for name in REPLICAS)
+
+    def knows(self, vector, tag):
+        return int(tag[1:]) <= vector[tag[0]]
+
+    def merge(self, state):
+        if self.covers(state.vector):
             return
         kept = {
-            mark: item
-            for mark, item in self.marks.items()
-            if mark in msg.marks or not self.knows(msg.seen, mark)
+            tag: item
+            for tag, item in self.added.items()
+            if tag in state.added or not self.knows(state.vector, tag)
         }
-        new = {mark: item for mark, item in msg.marks.items() if not self.knows(self.seen, mark)}
-        self.marks = {**kept, **new}
-        self.removed = sorted({*self.removed, *msg.removed})
-        self.seen = {site: max(count, msg.seen[site]) for site, count in self.seen.items()}
-        self.save()
-        self.serve()
+        new = {tag: item for tag, item in state.added.items() if not self.knows(self.vector, tag)}
+        self.added = {**kept, **new}
+        self.tombstones = {*self.tombstones, *state.tombstones}
+
+    def merge_vector(self, vector):
+        self.vector = {name: max(count, vector[name]) for name, count in self.vector.items()}
+
+
+# %% token
+class SessionCart(VersionedCart):
+    def on_read(self, msg):
+        self.waiting.append(msg)
+        self.answer_waiting()
+
+    def answer_waiting(self):
+        for read in self.waiting:
+            if self.covers(read.token):
+                self.answer(read, self.read())
+        self.waiting = [read for read in self.waiting if not self.covers(read.token)]
+
+
+# %% disk
+class DurableCart(SessionCart):
+    def save(self):
+        self.disk.write("state", (self.added, sorted(self.tombstones), self.vector))
+        self.disk.sync("state")
+
+    def restore(self):
+        self.added, tombstones, self.vector = self.disk.read("state", default=({}, [], self.vector))
+        self.tombstones = set(tombstones)
+
+
+# %% acknowledge
+class Cart(DurableCart):
+    def answer(self, msg, value=None):
+        self.save()  # what a read shows is on this replica's disk too
+        super().answer(msg, value)

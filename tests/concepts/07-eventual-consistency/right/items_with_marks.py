@@ -1,42 +1,75 @@
 # about: A right answer built in another way: it recomputes the cart from two sets, and looks again at waiting reads in one place.
 
-# %% site
-class Site(Copy):
-    """Keeps all marks ever heard of, and those that are out."""
+# %% add
+class AddingCart(CartBase):
+    def change(self, msg, items=(), out=()):
+        number = self.vector[self.name] + 1
+        self.vector = {**self.vector, self.name: number}
+        self.take({f"{self.name}{number}": item for item in items}, out)
+        self.answer(msg)
 
-    def change(self, msg, marks=(), out=()):
-        number = self.seen[self.name] + 1
-        self.seen = {**self.seen, self.name: number}
-        self.take({f"{self.name}{number}": item for item in marks}, out)
-        self.reply(msg, "ok", token=self.seen)
-
-    def take(self, marks, out):
-        gone = {*self.removed, *out}
-        self.removed = sorted(gone)
-        self.marks = {m: i for m, i in (*self.marks.items(), *marks.items()) if m not in gone}
-        self.save()
+    def take(self, added, out):
+        gone = self.tombstones = {*self.tombstones, *out}
+        self.added = {t: i for t, i in (*self.added.items(), *added.items()) if t not in gone}
 
     def on_add(self, msg):
-        self.change(msg, marks=[msg.value])
+        self.change(msg, items=[msg.value])
 
+
+# %% merge
+class MergingCart(AddingCart):
+    def merge(self, state):
+        self.take(state.added, ())
+
+
+# %% remove
+class RemovingCart(MergingCart):
     def on_remove(self, msg):
-        self.change(msg, out=[mark for mark, item in self.marks.items() if item == msg.value])
+        self.change(msg, out=[tag for tag, item in self.added.items() if item == msg.value])
 
+
+# %% tombstones
+class ORSetCart(RemovingCart):
+    def merge(self, state):
+        self.take(state.added, state.tombstones)
+
+
+# %% vector
+class VersionedCart(ORSetCart):
+    def merge_vector(self, vector):
+        self.vector = {name: max(count, vector[name]) for name, count in self.vector.items()}
+        self.save()
+
+
+# %% token
+class SessionCart(VersionedCart):
     def on_read(self, msg):
         self.waiting.append(msg)
-        self.look()
+        self.answer_waiting()
 
-    def look(self):
-        ready = [m for m in self.waiting if all(self.seen[s] >= n for s, n in m.token.items())]
+    def answer_waiting(self):
+        ready = [m for m in self.waiting if all(self.vector[r] >= n for r, n in m.token.items())]
         self.waiting = [m for m in self.waiting if m not in ready]
         for msg in ready:
-            self.reply(msg, "ok", value=self.items, token=self.seen)
+            self.answer(msg, self.read())
 
-    def on_state(self, msg):
-        self.take(msg.marks, msg.removed)
-        self.seen = {site: max(count, msg.seen[site]) for site, count in self.seen.items()}
+
+# %% disk
+class DurableCart(SessionCart):
+    def save(self):
+        self.disk.write("state", (self.added, sorted(self.tombstones), self.vector))
+        self.disk.sync("state")
+
+    def restore(self):
+        self.added, tombstones, self.vector = self.disk.read("state", default=({}, [], self.vector))
+        self.tombstones = set(tombstones)
+
+
+# %% acknowledge
+class Cart(DurableCart):
+    def answer(self, msg, value=None):
         self.save()
-        self.look()
+        super().answer(msg, value)
 
 
 # %% numbers

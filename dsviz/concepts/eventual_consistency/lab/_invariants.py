@@ -15,7 +15,7 @@ from dsviz.check.timeline import Saved, Step, field, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.trace import Message, Trace
 
-WITHIN = 40  # ms within which a site answers a request that it can answer
+WITHIN = 40  # ms within which a replica answers a request that it can answer
 
 NUMBERED = "each change gets the next number"
 SAVED = "a change is saved before ok"
@@ -23,6 +23,14 @@ MERGED = "a site has seen what it has merged"
 CART = "a read shows the changes that its token covers"
 WAITS = "a read waits for the client's token"
 PROMPT = "a site answers as soon as it can"
+NEW_TAG = "each add gets a new tag"
+TOMBSTONES = "a removal leaves tombstones"
+ONCE = "a request is answered once"
+RESTORED = "a restart loses nothing"
+# The three ways in which a cart can be wrong. Each has its own rule.
+NOT_LOST = "an added item is not lost"
+ADD_WINS = "an add wins over a concurrent removal"
+STAYS_REMOVED = "a removed item stays removed"
 LABELS = {
     MERGED: "the version vector covers every merged state",
     PROMPT: "a replica answers as soon as it can",
@@ -32,11 +40,29 @@ Token = Mapping[str, int]
 
 
 class Change(NamedTuple):
-    """An add or a removal, with what its site had seen by then."""
+    """An add or a removal, with what its replica had seen by then."""
 
     kind: str
     item: Any
     token: Token
+
+
+def wrong_cart(missing: bool, removed: bool) -> str:
+    """Return the property that an item violates if it is `missing`, or else present."""
+    if not missing:
+        return STAYS_REMOVED
+    return ADD_WINS if removed else NOT_LOST
+
+
+def cart_of(changes: Mapping[tuple[str, int], Change]) -> set[Any]:
+    """Return the items that have an add which none of the removals had seen."""
+    removals = [one for one in changes.values() if one.kind == "remove"]
+    return {
+        add.item
+        for (site, number), add in changes.items()
+        if add.kind == "add"
+        and not any(r.item == add.item and r.token.get(site, 0) >= number for r in removals)
+    }
 
 
 def replies_are_true(trace: Trace) -> Verdict:
@@ -60,7 +86,7 @@ def _lacks(token: Token, other: Token) -> str | None:
 
 
 class _Sites:
-    """What the messages so far prove about each site."""
+    """What the messages so far prove about each replica."""
 
     def __init__(self) -> None:
         self.saved = Saved()
@@ -92,7 +118,7 @@ class _Sites:
         elif step.what == "deliver" and msg.kind != "ok":
             self._receive(step, msg)
         elif step.what == "send" and msg.kind == "state":
-            return self._has_merged(step, _token(msg, "seen"))
+            return self._has_merged(step, _token(msg, "vector"))
         elif step.what == "send" and msg.kind == "ok" and msg.re in self.open:
             request, token = self.open.pop(msg.re), _token(msg, "token")
             self.ready.pop(msg.re, None)
@@ -103,7 +129,7 @@ class _Sites:
     def _receive(self, step: Step, msg: Message) -> None:
         site, merged = step.node, self.merged[step.node]
         if msg.kind == "state":
-            for other, count in _token(msg, "seen").items():
+            for other, count in _token(msg, "vector").items():
                 merged[other] = max(count, merged.get(other, 0))
         elif msg.kind in ("add", "remove", "read"):
             self.open[msg.id] = msg
@@ -142,18 +168,15 @@ class _Sites:
         covered = {key: one for key, one in self.changes.items() if key[1] <= token.get(key[0], 0)}
         if len(covered) < sum(token.values()):
             return None  # it includes a change that was never acknowledged
-        removals = [one for one in covered.values() if one.kind == "remove"]
-        cart = {
-            add.item
-            for (site, number), add in covered.items()
-            if add.kind == "add"
-            and not any(r.item == add.item and r.token.get(site, 0) >= number for r in removals)
-        }
+        cart = cart_of(covered)
         shown = set(map(str, field(step.data, "value", tuple | list | frozenset | set) or ()))
         if missing := cart - shown:
-            said += f" without {min(missing)}, although its token covers an add of it that no "
-            return step.violation(CART, f"{said}removal had seen")
+            item = min(missing)
+            said += f" without {item}, although its token covers an add of it that no "
+            removed = any(one[:2] == ("remove", item) for one in covered.values())
+            verdict = step.violation(CART, f"{said}removal had seen")
+            return replace(verdict, label=wrong_cart(missing=True, removed=removed))
         if extra := shown - cart:
             said += f" with {min(extra)}, although its token covers no add of it that was not "
-            return step.violation(CART, f"{said}removed")
+            return replace(step.violation(CART, f"{said}removed"), label=STAYS_REMOVED)
         return None

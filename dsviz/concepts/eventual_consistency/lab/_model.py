@@ -1,0 +1,158 @@
+"""A model of the replicas, against which the steps of lab 07 are checked.
+
+The graded invariants read each cart against its token, which means little until the learner
+merges the version vectors. The model instead works out from the messages which changes each
+replica has. It assumes that a restart loses none of them, so a step's power loss must come when
+the replica has had to save them all.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from typing import Any
+
+from dsviz.check.timeline import Step, field, timeline
+from dsviz.check.verdict import Verdict
+from dsviz.concepts.eventual_consistency.lab import _invariants as invariants
+from dsviz.concepts.eventual_consistency.lab._cluster import SITES
+from dsviz.concepts.eventual_consistency.lab._invariants import Change, Token
+from dsviz.trace import Message, Trace
+
+
+def follows_the_model(trace: Trace, vectors: bool = False, waits: bool = False) -> Verdict:
+    """Check every answer, and optionally the version `vectors` and that a read `waits`."""
+    model = _Model(vectors, waits)
+    for step in timeline(trace):
+        verdict = model.overdue(step.time) or model.follow(step)
+        if verdict is not None:
+            if step.node in model.restarted and verdict.check != invariants.PROMPT:
+                return replace(verdict, check=invariants.RESTORED)
+            return replace(verdict, label=invariants.LABELS.get(verdict.check, verdict.label))
+    return Verdict(invariants.NOT_LOST, "ok", "Every read showed its replica's changes.")
+
+
+def tags_are_kept(trace: Trace) -> Verdict:
+    """Check in the gossip that each add makes a new tag, and each removal its tombstones."""
+    makers: dict[Any, str] = {}  # by tag
+    carts: dict[str, Mapping[Any, Any]] = defaultdict(dict)  # by replica: as last gossiped
+    changes: dict[str, dict[Any, Step]] = defaultdict(dict)  # since then: the last of each item
+    for step in timeline(trace):
+        if step.receives("add", "remove"):
+            changes[step.node][step.data.value] = step
+        elif step.sends("state"):
+            added = field(step.data, "added", Mapping) or {}
+            tombstones = field(step.data, "tombstones", Collection) or ()
+            for item, change in changes.pop(step.node, {}).items():
+                if change.data.kind == "add":
+                    tags = [tag for tag in added if added[tag] == item]
+                    if all(tag in makers for tag in tags):
+                        but = "but did not store it under any tag"
+                        if tags:
+                            but = f"but its tag {tags[-1]} was already used by {makers[tags[-1]]}"
+                        return change.violates(invariants.NEW_TAG, f"added {item}", but)
+                    continue
+                for tag, old in carts[step.node].items():
+                    if old == item and tag not in tombstones:
+                        but = f"but left no tombstone for its tag {tag}"
+                        return change.violates(invariants.TOMBSTONES, f"removed {item}", but)
+            carts[step.node] = added
+            makers = dict.fromkeys(added, step.node) | makers
+    return Verdict(invariants.NEW_TAG, "ok", "Every add had a new tag.")
+
+
+class _Model:
+    """The changes that each replica has, and the requests that it has not answered."""
+
+    def __init__(self, vectors: bool, waits: bool) -> None:
+        self.vectors, self.waits = vectors, waits
+        self.has = {site: dict.fromkeys(SITES, 0) for site in SITES}
+        self.changes: dict[tuple[str, int], Change] = {}  # by replica and number
+        self.states: dict[int, Token] = {}  # by message: what its sender had
+        self.open: dict[int, Message] = {}
+        self.ready: dict[int, Step] = {}  # since when an open request can be answered
+        self.restarted: set[str] = set()
+
+    def overdue(self, now: float) -> Verdict | None:
+        for number, step in self.ready.items():
+            if now > step.time + invariants.WITHIN:
+                msg = self.open[number]
+                did = f"had all it needed to answer the {msg.kind} of {msg.src}"
+                return step.violates(invariants.PROMPT, did, "but did not answer")
+        return None
+
+    def follow(self, step: Step) -> Verdict | None:
+        if step.what == "crash":
+            self.restarted.add(step.node)
+        elif step.receives("add", "remove", "read", "state"):
+            self._receive(step, step.data)
+        elif step.sends("state"):
+            self.states[step.data.id] = dict(self.has[step.node])
+            return self._vector(step, "vector")
+        elif step.sends("ok"):
+            if step.data.re not in self.open:
+                did = f"answered a request of {step.data.dst}"
+                return step.violates(invariants.ONCE, did, "for the second time")
+            request = self.open.pop(step.data.re)
+            self.ready.pop(request.id, None)
+            check = self._read if request.kind == "read" else self._change
+            return check(step, request) or self._vector(step, "token")
+        return None
+
+    def _covers(self, site: str, token: Token) -> bool:
+        return all(self.has[site][other] >= count for other, count in token.items())
+
+    def _receive(self, step: Step, msg: Message) -> None:
+        site, has = step.node, self.has[step.node]
+        if msg.kind == "state":
+            for other, count in self.states.get(msg.id, {}).items():
+                has[other] = max(has[other], count)
+        else:
+            self.open[msg.id] = msg
+            if msg.kind != "read":
+                has[site] += 1
+                self.changes[site, has[site]] = Change(msg.kind, msg.value, dict(has))
+        for number, one in self.open.items():
+            if one.dst == site and (one.kind != "read" or self._covers(site, one.token)):
+                self.ready.setdefault(number, step)
+
+    def _vector(self, step: Step, name: str) -> Verdict | None:
+        sent, has = field(step.data, name, Mapping) or {}, self.has[step.node]
+        other = next((site for site in SITES if sent.get(site, 0) != has[site]), None)
+        if other is None or not self.vectors:
+            return None
+        did = f"reported the count {sent.get(other, 0)} for {other} in its version vector"
+        but = f"although it had received {has[other]} of that replica's changes"
+        return step.violates(invariants.MERGED, did, but)
+
+    def _change(self, step: Step, request: Message) -> Verdict | None:
+        count = (field(step.data, "token", Mapping) or {}).get(step.node, 0)
+        number = self.has[step.node][step.node]
+        if count == number:
+            return None
+        did = f"acknowledged the {request.kind} of {request.value}"
+        but = f"but with the count {count} for itself, although this was its change number {number}"
+        return step.violates(invariants.NUMBERED, did, but)
+
+    def _read(self, step: Step, request: Message) -> Verdict | None:
+        has, did = self.has[step.node], f"answered the read of {request.src}"
+        if self.waits and not self._covers(step.node, request.token):
+            other = next(site for site, count in request.token.items() if has[site] < count)
+            but = f"although it had {has[other]} of the changes from {other}, and the client's "
+            return step.violates(invariants.WAITS, did, f"{but}token counts {request.token[other]}")
+        known = {key: one for key, one in self.changes.items() if key[1] <= has[key[0]]}
+        cart = invariants.cart_of(known)
+        shown = set(map(str, field(step.data, "value", tuple | list | frozenset | set) or ()))
+        if cart == shown:
+            return None
+        item = min(cart - shown or shown - cart)
+        removed = any(one[:2] == ("remove", item) for one in known.values())
+        if item in cart:
+            did, but = f"{did} without {item}", "although it had received an add of it"
+            but += " that no removal had seen" if removed else ""
+        else:
+            did = f"{did} with {item}"
+            but = "although it had received its removal" if removed else "which nobody had added"
+        name = invariants.wrong_cart(item in cart, removed)
+        return step.violates(name if item in cart or removed else invariants.NOT_LOST, did, but)

@@ -1,0 +1,108 @@
+"""The faults of lab 07, and the graded checks that are made of them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from itertools import permutations
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.eventual_consistency.lab._cluster import SITES, cluster, crowded
+from dsviz.concepts.eventual_consistency.lab._properties import PROMISES
+from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.lab import Case, Classes
+from dsviz.sim.faults import Delay, Duplicate, Partition, PowerLoss, Reorder, Restart
+
+RUNS = Setting(cluster, PROMISES, ("Cart",))
+CROWDED = replace(RUNS, cluster=crowded)
+
+CALM = Situation("nothing goes wrong", "Which changes has each replica received by then?")
+STATE = ("state",)  # clients send each request once
+CROWD = Situation("clients change the same items", "", setting=CROWDED)
+
+
+class CrowdAttack(Attack):
+    """An attack whose runs all have the crowded cart, whatever the setting of its check."""
+
+    def cases(self, setting: Setting, classes: Classes, seed: int) -> Iterator[Case]:
+        return super().cases(CROWDED, classes, seed)
+
+
+AIMED = CrowdAttack(
+    Adversary(
+        SITES,
+        (
+            Lose(STATE),
+            Late(STATE, (30, 110)),
+            Repeat(STATE),
+            Kill((3, 50), power=True),
+            Isolate((60, 110), among=SITES),
+        ),
+        cases=9,
+        since=20,
+        until=150,
+        reach=40,
+    )
+)
+MERGES = situations(
+    RUNS,
+    "carts merge",
+    3,
+    CALM,
+    Situation(
+        "a replica is partitioned",
+        "Both sides accepted changes. Does your merge keep all of them?",
+        lambda at: [Partition(("c",), ("a", "b"), at, 170)],
+    ),
+    Situation(
+        "a stale state arrives late",
+        "Can an old state undo a change that this replica has merged since?",
+        lambda at: [Delay(70, "a", "b", at, 60), Delay(45, "b", "c", at + 20, 90)],
+    ),
+    Situation(
+        "states are duplicated and reordered",
+        "Is your merge idempotent and commutative?",
+        lambda at: [
+            fault
+            for one, other in permutations(SITES, 2)  # clients ask once
+            for fault in (Duplicate(1.0, one, other, at, 120), Reorder(40, one, other, at, 120))
+        ],
+    ),
+    Situation(
+        "two replicas communicate only through the third",
+        "A state includes what its sender has merged from others.",
+        lambda at: [Partition(("a",), ("c",), at - 100, 250)],
+    ),
+    CROWD,
+    AIMED,
+)
+LASTS = situations(
+    RUNS,
+    "a site loses power",
+    2,
+    Situation(
+        "a replica loses power and restarts",
+        "Has the replica saved everything that it told a client or another replica?",
+        lambda at, later: [PowerLoss("a", at + later), Restart("a", at + later + 15)],
+        after=tuple(range(0, 60, 12)),
+    ),
+    Situation(
+        "all replicas lose power",
+        "Was a change acknowledged before any replica had saved it?",
+        lambda at, later: [
+            PowerLoss(SITES, at + later),
+            *(Restart(site, at + later + 15) for site in SITES),
+        ],
+        after=(0, 24, 48),
+    ),
+    label="a replica loses power",
+)
+STORM = Schedule(
+    ("PowerLoss", "Partition", "Cut", "Delay", "Duplicate", "Reorder"),
+    (1, 3), SITES, since=0.2, until=0.8, longest=0.4,
+)  # fmt: skip
+GRADED = (MERGES, LASTS)
+HIDDEN = hidden(
+    RUNS, "mishaps by chance, hidden seeds", 3, STORM, *GRADED, label="random faults, hidden seeds"
+)
