@@ -30,7 +30,8 @@ def follows_the_model(trace: Trace, vectors: bool = False, waits: bool = False) 
             if step.node in model.restarted and verdict.check != invariants.PROMPT:
                 return replace(verdict, check=invariants.RESTORED)
             return replace(verdict, label=invariants.LABELS.get(verdict.check, verdict.label))
-    return Verdict(invariants.NOT_LOST, "ok", "Every read showed its replica's changes.")
+    passed = Verdict(invariants.NOT_LOST, "ok", "Every read showed its replica's changes.")
+    return model.overdue(trace.duration) or passed
 
 
 def tags_are_kept(trace: Trace) -> Verdict:
@@ -79,7 +80,8 @@ class _Model:
             if now > step.time + invariants.WITHIN:
                 msg = self.open[number]
                 did = f"had all it needed to answer the {msg.kind} of {msg.src}"
-                return step.violates(invariants.PROMPT, did, "but did not answer")
+                verdict = step.violates(invariants.PROMPT, did, "but did not answer")
+                return replace(verdict, label=invariants.LABELS[invariants.PROMPT])
         return None
 
     def follow(self, step: Step) -> Verdict | None:
