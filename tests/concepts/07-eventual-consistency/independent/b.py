@@ -10,7 +10,7 @@ class AddingCart(CartBase):
         if present:
             self.added[self.name + str(number)] = msg.value
         self.save()
-        self.reply(msg, "ok", token=self.vector)
+        self.reply(msg, "ok", value=None, token=self.vector)
 
     def on_add(self, msg):
         self.change(msg, True)
