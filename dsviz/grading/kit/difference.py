@@ -203,7 +203,10 @@ def _heard_since(run: Deeds, deed: Deed, act: Act, kind: str) -> list[str]:
 def _change(mine: Any, right: Any, where: str = "") -> str:
     """Return the first thing in which two values differ."""
     if isinstance(mine, Mapping) and isinstance(right, Mapping):
-        name = next(name for name in (*mine, *right) if mine.get(name) != right.get(name))
+        differing = (name for name in (*mine, *right) if mine.get(name) != right.get(name))
+        name = next(differing, None)
+        if name is None:  # one side leaves out a field that is None on the other
+            return "different fields"
         return _change(mine.get(name), right.get(name), f"{where}[{name}]" if where else str(name))
     if isinstance(mine, list) and isinstance(right, list) and max(len(mine), len(right)) > 3:
         more = next((one for one in mine if one not in right), None)
