@@ -162,7 +162,7 @@ def test_a_fault_that_the_failure_does_not_need_is_no_origin():
 
 def test_a_wrong_reply_is_compared_with_the_reply_to_the_same_request():
     cause = first_failure("01-immutability", "second_read_keeps_first_lease").report.cause
-    assert "sent “gone” to auditor; a correct solution sent “list” to auditor" in cause
+    assert "sent “gone” to auditor; a correct solution sent “page” to auditor" in cause
 
 
 def test_a_difference_that_did_not_lead_to_the_violation_is_left_out():

@@ -193,7 +193,7 @@ def test_the_same_advice_is_given_once():
 def test_a_field_left_out_is_blamed_on_who_left_it_out(capsys):
     slug = "01-immutability"
     master = read_submission(ROOT / "solutions" / slug / f"{slug}.ipynb")
-    code = {cell: text.replace(", version=self.head)", ")") for cell, text in master.code().items()}
+    code = {cell: text.replace(", version=number)", ")") for cell, text in master.code().items()}
     made = executed(compiled(code))
     played(made["Store"], made["Writer"], lab=slug)
     said = " ".join(capsys.readouterr().out.split())
@@ -208,10 +208,10 @@ def test_a_comparison_that_takes_too_long_leaves_the_sentence(capsys, monkeypatc
     slug = "01-immutability"
     master = read_submission(ROOT / "solutions" / slug / f"{slug}.ipynb")
     changed = {
-        c: text.replace("msg.parent != self.head", "False") for c, text in master.code().items()
+        c: text.replace("msg.version == self.head", "True") for c, text in master.code().items()
     }
-    played(executed(compiled(changed))["Store"], lab=slug, step="store")
+    played(executed(compiled(changed))["CasStore"], lab=slug, step="cas")
     said = " ".join(capsys.readouterr().out.split())
-    assert "Rule 2 is broken: " in said
-    assert "Hint: Is the commit's parent compared" in said
+    assert "Rule 3 is broken: " in said
+    assert "Hint: Is the writer's version number compared" in said
     assert "Cause:" not in said

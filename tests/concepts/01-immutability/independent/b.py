@@ -1,50 +1,84 @@
-# design: Leases are kept per version, and the writer commits once per parent and backs off.
-# %% store
-class Store(Shelf):
+# design: Leases are kept per version, and the writer publishes once per version and backs off.
+# %% read
+class BasicStore(StoreBase):
+    def show(self, msg, number):
+        self.reply(msg, "page", version=number, items=self.versions[number])
+
+    def on_read(self, msg):
+        self.show(msg, self.head)
+
+
+# %% publish
+class ListStore(BasicStore):
+    def on_publish(self, msg):
+        self.versions[self.head + 1] = tuple(msg.items)
+        self.move_head(self.head + 1)
+        self.reply(msg, "published", version=self.head)
+
+
+# %% snapshot
+class SnapshotStore(ListStore):
+    def on_read(self, msg):
+        if msg.version and msg.version not in self.versions:
+            self.reply(msg, "gone", version=msg.version)
+            return
+        self.show(msg, msg.version or self.head)
+
+
+# %% cas
+class CasStore(SnapshotStore):
+    def on_publish(self, msg):
+        if msg.version == self.head:
+            super().on_publish(msg)
+        else:
+            self.reply(msg, "outdated", version=self.head)
+
+
+# %% retention
+class CollectingStore(CasStore):
+    def move_head(self, version):
+        self.replaced_at[self.head] = self.now
+        super().move_head(version)
+
+    def expires(self, number):
+        return self.replaced_at[number] + self.retention
+
+    def needed(self, version):
+        return version not in self.replaced_at or self.expires(version) > self.now
+
+
+# %% pin
+class PinningStore(CollectingStore):
     def on_start(self):
         self.readers = {}  # number -> {reader: until when}
         super().on_start()
 
-    def show(self, msg, number):
-        self.reply(msg, "list", version=number, items=self.versions[number])
+    def pin(self, reader, version):
+        self.readers.setdefault(version, {})[reader] = float("inf")
 
     def on_read(self, msg):
-        self.readers.setdefault(self.head, {})[msg.src] = self.now + LEASE
-        self.show(msg, self.head)
-
-    def on_again(self, msg):
-        if msg.version not in self.versions:
-            self.reply(msg, "gone", version=msg.version)
-            return
-        self.show(msg, msg.version)
+        if not msg.version:
+            self.pin(msg.src, self.head)
+        super().on_read(msg)
 
     def on_done(self, msg):
         self.readers.get(msg.version, {}).pop(msg.src, None)
 
-    def on_commit(self, msg):
-        if msg.parent == self.head:
-            self.left[msg.parent] = self.now
-            self.head = msg.parent + 1
-            self.versions[self.head] = tuple(msg.items)
-            self.reply(msg, "committed", version=self.head)
-        else:
-            self.reply(msg, "conflict", version=self.head)
-
     def expires(self, number):
-        return max([self.left[number] + KEEP, *self.readers.get(number, {}).values()])
-
-    def collect(self):
-        for number in [n for n in self.left if self.expires(n) <= self.now]:
-            self.versions.pop(number)
-            self.left.pop(number)
-            self.readers.pop(number, None)
+        return max([super().expires(number), *self.readers.get(number, {}).values()])
 
 
-# %% writer
-class Writer(Node):
+# %% lease
+class Store(PinningStore):
+    def pin(self, reader, version):
+        self.readers.setdefault(version, {})[reader] = self.now + self.lease
+
+
+# %% append
+class BasicWriter(WriterBase):
     def on_start(self):
         self.request = None
-        self.tried = 0  # the newest parent on which this item was committed
+        self.tried = 0  # the newest version from which this item was published
         self.pause = 1
 
     def on_write(self, msg):
@@ -53,26 +87,35 @@ class Writer(Node):
 
     def on_timer_look(self):
         if self.request is not None:
-            self.send("store", "read")
+            self.read_list()
 
-    def on_list(self, msg):
+    def on_page(self, msg):
         self.send("store", "done", version=msg.version)
-        request = self.request
-        if request is None:
-            return
-        if request.value in msg.items:
-            self.request = None
-            self.cancel_timer("look")
-            self.reply(request, "ok")
-        elif msg.version > self.tried:
+        if self.request is not None and msg.version > self.tried:
             self.tried = msg.version
-            items = tuple(msg.items) + (request.value,)
-            self.send("store", "commit", parent=msg.version, items=items)
+            items = tuple(msg.items) + (self.request.value,)
+            self.send("store", "publish", version=msg.version, items=items)
 
-    def on_committed(self, msg):
-        self.on_timer_look()
+    def on_published(self, msg):
+        if self.request is not None:
+            self.acknowledge()
 
-    def on_conflict(self, msg):
+    def on_outdated(self, msg):
         if self.request is not None:
             self.set_timer("look", 1 + self.pause * self.random.random())
             self.pause = min(2 * self.pause, 8)
+
+
+# %% duplicate
+class CheckingWriter(BasicWriter):
+    def on_page(self, msg):
+        if self.request is not None and self.request.value in msg.items:
+            self.cancel_timer("look")
+            self.acknowledge()
+        super().on_page(msg)
+
+
+# %% late
+class Writer(CheckingWriter):
+    def on_published(self, msg):
+        self.on_timer_look()

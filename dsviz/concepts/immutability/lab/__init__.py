@@ -1,0 +1,38 @@
+"""Lab 01 · A store that never changes.
+
+The learner writes the store, which keeps versions of a list and deletes those that are no longer
+needed, and the writer, which appends to the list without losing or duplicating an item.
+"""
+
+from __future__ import annotations
+
+from dsviz.concepts.immutability.lab._demo import BENCHMARK, DEMO
+from dsviz.concepts.immutability.lab._properties import RULES
+from dsviz.concepts.immutability.lab._situations import GRADED, HIDDEN
+from dsviz.concepts.immutability.lab._steps import CHECKS
+from dsviz.concepts.immutability.lab._version1 import VERSION1
+from dsviz.grading.kit import number, stepwise_lab
+from dsviz.old_names import moved_from
+
+__getattr__ = moved_from(__name__)
+
+LAB = stepwise_lab(
+    "01-immutability",
+    "A store that never changes",
+    (*CHECKS, *GRADED, HIDDEN),
+    DEMO,
+    BENCHMARK,
+    VERSION1,
+    numbers=(
+        number(
+            "versions kept", 61, 1, "how many writes arrive during one retention period?",
+            near={60: "remember to count the newest version too"},
+        ),
+        number(
+            "torn reads", 18.1, 0.6, "start from the probability of no write in 40 ms",
+            near={20: "that is λg, but two writes in one gap cause only one torn read"},
+        ),
+    ),
+    rules=RULES,
+    visible_seeds=(1, 2, 3),
+)  # fmt: skip

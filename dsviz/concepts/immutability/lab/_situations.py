@@ -1,0 +1,152 @@
+"""The faults of lab 01, and its graded checks."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.immutability.lab import _invariants as invariants
+from dsviz.concepts.immutability.lab._cluster import (
+    BEFORE_UNDO,
+    SPREAD,
+    Appends,
+    browsing,
+    cluster,
+    undone,
+)
+from dsviz.concepts.immutability.lab._properties import PROMISES
+from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Delay, Duplicate, Pause, Reorder, Restart
+
+CLASSES = ("Store", "Writer")
+KINDS = ("read", "page", "publish", "published", "outdated")
+OLD_KINDS = ("list", "commit", "committed", "conflict")  # the adversary sees them untranslated
+
+RUNS = Setting(cluster, PROMISES, CLASSES, {"Writer": Appends})
+UNDONE = Setting(
+    undone,
+    (no_errors, invariants.replies_are_true),
+    CLASSES,
+    {"Writer": Appends},
+    begin=BEFORE_UNDO,
+    spread=SPREAD,
+)
+
+CALM = Situation("nothing goes wrong", "Check when each lease and each retention period ends.")
+LEASES = tuple(
+    Situation(
+        f"leases start and end at random (readers: {readers})",
+        "",
+        setting=Setting(partial(browsing, readers), UNDONE.promises, ("Store",)),
+    )
+    for readers in (1, 2)
+)
+AIMED = Attack(
+    Adversary(
+        ("w1", "w2"),
+        (
+            Late(ms=(15, 60, 230)),
+            Repeat((*KINDS, *OLD_KINDS)),
+            Freeze((60, 230)),
+            Kill((5,)),
+        ),
+        cases=20,
+        since=50,
+        until=150,
+        reach=40,
+        waives=("goes on",),  # a write may wait behind one whose reply is still on its way
+    )
+)
+
+WHOLE = situations(
+    RUNS,
+    "nothing appended is lost",
+    3,
+    CALM,
+    Situation(
+        "one writer's messages are delayed",
+        "The writer's version can be replaced while its publish is in flight.",
+        lambda at: [Delay(25, "w1", "store", at, 120)],
+    ),
+    Situation(
+        "messages arrive twice",
+        "A duplicate of a successful publish is rejected. Is the item already in the list?",
+        lambda at: [Duplicate(1.0, "w1", "store", at, 150), Duplicate(1.0, "store", "w2", at, 150)],
+    ),
+    Situation(
+        "replies arrive out of order",
+        "A rejection does not prove that your item is missing from the list.",
+        lambda at, later: [
+            Duplicate(1.0, "w1", "store", at + later, 250),
+            Reorder(60, "store", "w1", at + later, 250),
+        ],
+        after=(0, 12, 24),
+    ),
+    Situation(
+        "a writer pauses",
+        "The list may have changed while the writer was paused.",
+        lambda at: [Pause("w1", at, 90)],
+    ),
+    Situation(
+        "a writer crashes between its read and its publish",
+        "The other writer must be able to continue, and the crashed writer's lease must expire.",
+        lambda at, later: [Crash("w1", at + later), Restart("w1", at + later + 40)],
+        after=(0, 3, 6, 9),
+    ),
+    # In these two w2 stands still, so that what w1 publishes is accepted however slow it is.
+    Situation(
+        "the other writer appends before your next read",
+        "Your item may no longer be the last one in the list.",
+        lambda at, later: [
+            Pause("w2", at + later - 10, 145),
+            Delay(80, "store", "w1", at + later, 130),
+        ],
+        after=(80, 95),
+    ),
+    Situation(
+        "a reply arrives after the client has sent its next item",
+        "The client timed out and sent another item. Which item is this reply about?",
+        lambda at, later: [
+            Pause("w2", at + later - 10, 180),
+            Delay(110, "store", "w1", at + later, 260),
+        ],
+        after=(80, 95),
+    ),
+    AIMED,
+    label="no lost updates",
+)
+KEPT = situations(RUNS, "kept as long as needed", 1, CALM, *LEASES, label="garbage collection")
+BACK = situations(
+    UNDONE,
+    "a version is more than its content",
+    1,
+    Situation(
+        "an editor changes the list and changes it back",
+        "Two different versions can have the same items. Compare their numbers.",
+        lambda at: [Delay(12, "w1", "store", at - 4, 30), Delay(12, "w2", "store", at - 4, 30)],
+    ),
+    Situation(
+        "the list changes and changes back while a writer waits for it",
+        "Two different versions can have the same items. Compare their numbers.",
+        lambda at, later: [
+            Pause("w2", at - 70, 170),
+            Delay(90, "store", "w1", at - 60 + later, 45),
+        ],
+        after=(0, 15),
+    ),
+    label="the ABA problem",
+)
+STORM = Schedule(
+    ("Delay", "Duplicate", "Reorder"),
+    (1, 3),
+    ("w1", "w2", "store"),
+    since=0.2,
+    until=0.8,
+    longest=0.4,
+)
+GRADED = (WHOLE, BACK, KEPT)
+HIDDEN = hidden(
+    RUNS, "mishaps by chance, hidden seeds", 3, STORM, *GRADED, label="random faults (hidden)"
+)

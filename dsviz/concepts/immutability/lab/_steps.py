@@ -1,0 +1,244 @@
+"""The check of each step of lab 01. Its first situation is the fault that motivates the step."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.check.verdict import Verdict
+from dsviz.concepts.immutability.lab import _invariants as invariants
+from dsviz.concepts.immutability.lab._cluster import Send, scripted, shopping
+from dsviz.concepts.immutability.lab._properties import PROMISES
+from dsviz.concepts.immutability.lab._situations import CLASSES
+from dsviz.grading.kit import Setting, Situation, step
+from dsviz.grading.kit.promises import broken
+from dsviz.grading.lab import Check
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Delay, Duplicate, Reorder
+from dsviz.trace import Trace
+
+MILK, TEA, BOTH = ("milk",), ("tea",), ("milk", "tea")
+
+
+def read(at: float, version: int = 0) -> Send:
+    """Return a read, by default of the newest version."""
+    return Send(at, "read", version)
+
+
+def done(at: float, version: int) -> Send:
+    """Return the release of a pin."""
+    return Send(at, "done", version)
+
+
+def publish(at: float, version: int, items: tuple[str, ...]) -> Send:
+    """Return the publication of a list that was built from `version`."""
+    return Send(at, "publish", version, items)
+
+
+def every_write_is_acknowledged(trace: Trace) -> Verdict:
+    """Check that the last write of each client gets its ok. It may have replaced earlier ones."""
+    name, label = "goes on", "every write finishes"
+    for op in {op.process: op for op in trace.history() if op.f == "write"}.values():
+        if op.status != "ok":
+            said = f"{op.process} asked to add {op.value} at {op.call_ms:,.0f} ms, and got no “ok”"
+            return broken(name, trace, said, op, label=label)
+    return Verdict(name, "ok", "Every write was acknowledged.", label=label)
+
+
+STORE = Setting(
+    partial(scripted, {"r1": (read(10),)}),
+    (no_errors, invariants.replies_are_complete, invariants.replies_are_true),
+    ("Store",),
+)
+WRITERS = Setting(
+    partial(shopping, {"ann": {"milk": 20}}, 90),
+    (*PROMISES, every_write_is_acknowledged, invariants.writers_release_pins),
+    CLASSES,
+)
+
+
+def _script(name: str, advice: str, **scripts: tuple[Send, ...]) -> Situation:
+    return Situation(name, advice, setting=replace(STORE, cluster=partial(scripted, scripts)))
+
+
+def _writes(end: float, **writes: dict[str, float]) -> Setting:
+    return replace(WRITERS, cluster=partial(shopping, writes, end))
+
+
+def _store_step(id: str, cls: str, *chosen: Situation) -> Check:
+    return step(id, STORE, {"Store": cls}, *chosen)
+
+
+def _writer_step(id: str, cls: str, *chosen: Situation) -> Check:
+    return step(id, WRITERS, {"Store": "Store", "Writer": cls}, *chosen)
+
+
+ADDS_MILK = (publish(20, 1, MILK),)
+ADDS_BOTH = (*ADDS_MILK, publish(40, 2, BOTH))
+NO_ENTRY_FOR_HEAD = "Only a version that head has moved away from has an entry in replaced_at."
+PIN_KEYS = "The key of a pin is the pair of a reader and a version. It may be missing."
+
+FIRST_READ = Situation(
+    "r1 reads the list", "The items of the newest version are stored under head."
+)
+TWO_ITEMS = _script(
+    "w1 adds two items",
+    "Is the new list stored under the number that head then points to?",
+    w1=ADDS_BOTH,
+    r1=(read(10), read(30), read(50)),
+)
+SNAPSHOT = _script(
+    "the list changes between two reads",
+    "A read of version 0 asks for head, and any other number for that version.",
+    w1=ADDS_BOTH,
+    r1=(read(30), read(50, 2)),
+)
+EVERY_VERSION = _script(
+    "r1 asks for every version, and for one that does not exist",
+    "Look whether the store has the version before you fetch its items.",
+    w1=ADDS_BOTH,
+    r1=(read(10, 1), read(30, 1), read(50, 3), read(55, 2), read(60, 1), read(65, 9), read(70)),
+)
+RACE = _script(
+    "two writers start from the same version",
+    "The message says which version the writer started from.",
+    w1=ADDS_MILK,
+    w2=(publish(25, 1, TEA),),
+    r1=(read(35),),
+)
+RETRY = _script(
+    "a rejected writer tries again",
+    "A rejected publish must change nothing.",
+    w1=ADDS_MILK,
+    w2=(publish(25, 1, TEA), publish(40, 2, BOTH), publish(50, 9, TEA)),
+    r1=(read(35), read(60), read(65, 2)),
+)
+ABA = _script(
+    "the list changes and changes back",
+    "Two different versions can have the same items.",
+    w1=(*ADDS_MILK, publish(30, 2, ())),
+    w2=(publish(40, 1, TEA),),
+)
+OLD_VERSIONS = _script(
+    "nobody needs the old versions", NO_ENTRY_FOR_HEAD, w1=ADDS_BOTH, r1=(read(190, 1),)
+)
+LONG_LIVED = _script(
+    "a version is the newest for a long time",
+    NO_ENTRY_FOR_HEAD,
+    w1=(*ADDS_MILK, publish(180, 2, BOTH)),
+    r1=(read(115, 1), read(165, 1), read(170, 2), read(275, 2), read(325, 2), read(330, 3)),
+)
+SLOW_READER = _script(
+    "a reader is slower than the retention period",
+    PIN_KEYS,
+    w1=ADDS_MILK,
+    r1=(read(10), read(170, 1), done(180, 1), read(230, 1)),
+)
+PINS = (
+    _script(
+        "two readers pin one version, and one sends done twice",
+        PIN_KEYS,
+        w1=ADDS_MILK,
+        r1=(read(10), done(50, 1), done(55, 1)),
+        r2=(read(15), read(150, 1), done(155, 1), read(205, 1)),
+    ),
+    _script(
+        "one reader pins two versions",
+        PIN_KEYS,
+        w1=ADDS_BOTH,
+        r1=(read(10), read(30), read(150, 1), done(155, 1), read(200, 1), read(205, 2)),
+    ),
+    _script(
+        "a reader names its versions, and so pins none",
+        PIN_KEYS,
+        w1=ADDS_BOTH,
+        r1=(read(25, 1), read(30, 2), read(170, 1), read(190, 2)),
+    ),
+    _script(
+        "a reader is done before the retention period ends",
+        PIN_KEYS,
+        w1=ADDS_MILK,
+        r1=(read(10), done(15, 1), read(115, 1), read(165, 1), read(170, 2)),
+    ),
+)
+LEASE_ADVICE = "The live pins are a dictionary like the pins, without the expired ones."
+DEAD_READER = replace(
+    _script(
+        "a reader crashes before it sends done",
+        LEASE_ADVICE,
+        w1=ADDS_MILK,
+        r1=(read(10),),
+        r2=(read(260, 1),),
+    ),
+    faults=lambda at: [Crash("r1", 30)],
+)
+LEASES = (
+    _script(
+        "a reader reads the newest version a second time",
+        LEASE_ADVICE,
+        w1=(publish(160, 1, MILK),),
+        r1=(read(10), read(150), read(345, 1), read(395, 1)),
+    ),
+    _script(
+        "a snapshot read arrives just before the lease expires",
+        LEASE_ADVICE,
+        w1=ADDS_MILK,
+        r1=(read(10), read(205, 1), read(255, 1)),
+    ),
+)
+
+NOT_PENDING = "A message can arrive after its write has finished. Is a write still pending?"
+TOGETHER = _writes(70, ann={"milk": 20}, bob={"tea": 21})
+COLLISION = Situation("ann and bob add an item at the same time", NOT_PENDING, setting=TOGETHER)
+SEVERAL = Situation(
+    "ann and bob add several items",
+    NOT_PENDING,
+    setting=_writes(170, ann={"milk": 20, "eggs": 60, "jam": 110}, bob={"tea": 21, "rice": 59}),
+)
+REPLIES_TWICE = Situation(
+    "the store's replies arrive twice",
+    NOT_PENDING,
+    lambda at: [Duplicate(1.0, "store", "w1", 0, 60)],
+)
+LATE_PAGE = Situation(
+    "a page arrives after the write has finished",
+    NOT_PENDING,
+    lambda at: [Duplicate(1.0, "w1", "store", 21, 2), Reorder(40, "store", "w1", 23, 2)],
+)
+DUPLICATE_PUBLISH = Situation(
+    "a publish arrives twice, and the replies are reordered",
+    NOT_PENDING,
+    lambda at: [Duplicate(1.0, "w1", "store", 25, 2), Reorder(40, "store", "w1", 27, 2)],
+)
+NOT_THE_LAST = replace(
+    DUPLICATE_PUBLISH,
+    name="bob adds an item before w1 reads again",
+    setting=_writes(120, ann={"milk": 20}, bob={"tea": 25}),
+)
+LATE_REPLY = Situation(
+    "a reply arrives after ann has moved on to her next item",
+    NOT_PENDING,
+    lambda at: [Delay(194, "store", "w1", 27, 2)],
+    setting=_writes(260, ann={"milk": 20, "eggs": 220}),
+)
+LATE_REPLY_TO_LOSER = replace(
+    LATE_REPLY,
+    name="a late reply arrives while the next item loses to bob's",
+    faults=lambda at: [Delay(197, "store", "w1", 27, 2)],
+    setting=_writes(270, ann={"milk": 20, "eggs": 220}, bob={"tea": 219}),
+)
+APPENDS = (COLLISION, SEVERAL, REPLIES_TWICE)
+DUPLICATES = (DUPLICATE_PUBLISH, NOT_THE_LAST, LATE_PAGE)
+
+CHECKS = (
+    _store_step("read", "BasicStore", FIRST_READ),
+    _store_step("publish", "ListStore", TWO_ITEMS),
+    _store_step("snapshot", "SnapshotStore", SNAPSHOT, EVERY_VERSION),
+    _store_step("cas", "CasStore", RACE, RETRY, ABA),
+    _store_step("retention", "CollectingStore", OLD_VERSIONS, LONG_LIVED),
+    _store_step("pin", "PinningStore", SLOW_READER, *PINS),
+    _store_step("lease", "Store", DEAD_READER, *LEASES, *PINS),
+    _writer_step("append", "BasicWriter", *APPENDS, LATE_PAGE),
+    _writer_step("duplicate", "CheckingWriter", *DUPLICATES, *APPENDS),
+    _writer_step("late", "Writer", LATE_REPLY, LATE_REPLY_TO_LOSER, *DUPLICATES, *APPENDS),
+)
