@@ -7,6 +7,7 @@ needed, and the writer, which appends to the list without losing or duplicating 
 from __future__ import annotations
 
 from dsviz.concepts.immutability.lab._demo import BENCHMARK, DEMO
+from dsviz.concepts.immutability.lab._hints import HINTS
 from dsviz.concepts.immutability.lab._properties import RULES
 from dsviz.concepts.immutability.lab._situations import GRADED, HIDDEN
 from dsviz.concepts.immutability.lab._steps import CHECKS
@@ -33,6 +34,7 @@ LAB = stepwise_lab(
             near={20: "that is λg, but two writes in one gap cause only one torn read"},
         ),
     ),
+    hints=HINTS,
     rules=RULES,
     visible_seeds=(1, 2, 3),
 )  # fmt: skip

@@ -34,7 +34,7 @@ RULES = {
         2, "Which items were stored under that number, and which number does the reply use?"
     ),
     invariants.NUMBERED: Rule(
-        2, "Does the reply have the new version's number, which is one more than the old head?"
+        2, "Does head move to each new version, and does the reply have that version's number?"
     ),
     invariants.NEWEST: Rule(3, "Is the writer's version number compared with head?"),
     invariants.HEAD_KEPT: Rule(

@@ -201,14 +201,16 @@ REPLIES_TWICE = Situation(
     lambda at: [Duplicate(1.0, "store", "w1", 0, 60)],
 )
 LATE_PAGE = Situation(
-    "a page arrives after the write has finished",
+    "a delayed page arrives when no write is pending",
     NOT_PENDING,
-    lambda at: [Duplicate(1.0, "w1", "store", 21, 2), Reorder(40, "store", "w1", 23, 2)],
+    lambda at: [Delay(240, "store", "w1", 23, 2)],
+    setting=_writes(290, ann={"milk": 20, "eggs": 220}, bob={"tea": 60}),
 )
 DUPLICATE_PUBLISH = Situation(
     "a publish arrives twice, and the replies are reordered",
     NOT_PENDING,
     lambda at: [Duplicate(1.0, "w1", "store", 25, 2), Reorder(40, "store", "w1", 27, 2)],
+    setting=_writes(100, ann={"milk": 20}, bob={"tea": 70}),
 )
 NOT_THE_LAST = replace(
     DUPLICATE_PUBLISH,
@@ -219,7 +221,7 @@ LATE_REPLY = Situation(
     "a reply arrives after ann has moved on to her next item",
     NOT_PENDING,
     lambda at: [Delay(194, "store", "w1", 27, 2)],
-    setting=_writes(260, ann={"milk": 20, "eggs": 220}),
+    setting=_writes(260, ann={"milk": 20, "eggs": 220}, bob={"tea": 60}),
 )
 LATE_REPLY_TO_LOSER = replace(
     LATE_REPLY,
