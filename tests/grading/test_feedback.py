@@ -79,7 +79,7 @@ def test_a_helper_that_the_replacement_bypasses_is_named_with_its_caller():
 @pytest.mark.parametrize(
     ("slug", "name", "expected"),
     [
-        ("08-leader-follower-replication", "have_off_by_one", []),
+        ("08-leader-follower-replication", "have_off_by_one", ["SemiSyncLeader"]),
         ("06-load-balancing", "done_does_not_end_the_rest", ["Ejector"]),
         ("17-exactly-once", "seen_is_not_restored", ["Log"]),
     ],

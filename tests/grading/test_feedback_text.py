@@ -84,7 +84,7 @@ def counted(counter, judge=counts, faults=(), cost=False):
 
 def test_a_violation_is_reported_rather_than_the_exception_that_follows():
     mark = first_failure(LOGS, "has_all_that_it_has")
-    assert (mark.report.rule, mark.breach) == (1, True)
+    assert (mark.report.rule, mark.breach) == (2, True)
     assert "IndexError" not in mark.sentence
 
 
@@ -92,7 +92,7 @@ def test_a_notebook_finds_the_cause_of_a_violation_before_an_exception():
     bug = answer(LOGS, "has_all_that_it_has")
     check = next(check for check in bug.lab.checks if check.name == "logs agree")
     mark = run_check(bug.lab, check, executed(compiled(bug.code())), False)
-    assert "Server.on_append alone" in mark.report.cause
+    assert "Follower.on_entries alone" in mark.report.cause
 
 
 @pytest.mark.parametrize(
@@ -167,9 +167,8 @@ def test_a_wrong_reply_is_compared_with_the_reply_to_the_same_request():
 
 def test_a_difference_that_did_not_lead_to_the_violation_is_left_out():
     cause = first_failure(LOGS, "m3_cuts_on_every_append").report.cause
-    assert (
-        cause == "The failure disappears when Server.on_append alone is replaced by a correct one."
-    )
+    part = "Truncator.store_entries"
+    assert cause == f"The failure disappears when {part} alone is replaced by a correct one."
 
 
 # Hints ------------------------------------------------------------------------------------------

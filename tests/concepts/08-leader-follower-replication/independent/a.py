@@ -1,52 +1,104 @@
-# design: The leader saves each write and sends the whole missing suffix, stepping back on differ.
-# %% server
-class Server(Member):
-    def lead(self):
-        self.next = dict.fromkeys(self.others, self.length)
-        self.waiting = {}  # place -> request
-
-    def follow(self):
-        self.waiting = {}
-
+# design: The leader saves each write and sends the whole missing suffix, stepping back on reject.
+# %% write
+class Leader(ReplicaBase):
     def on_write(self, msg):
         if self.leader != self.name:
             return
-        self.waiting[self.length] = msg
         self.log.append((self.epoch, msg.value))
         self.save()
-        self.tell()
+        self.acknowledge(msg, self.lsn)
+        self.replicate()
 
-    def tell(self):
-        for server, start in self.next.items():
-            fields = {"start": start, "before": self.epoch_before(start)}
-            self.send(server, "append", epoch=self.epoch, entries=self.log[start:], **fields)
 
-    def on_append(self, msg):
+# %% send
+class Sender(Leader):
+    def send_entries(self, follower):
+        start = self.follower_lsn[follower]
+        fields = {"after": start, "prev_epoch": self.epoch_at(start)}
+        self.send(follower, "entries", epoch=self.epoch, entries=self.log[start:], **fields)
+
+
+# %% store
+class Follower(Sender):
+    def store_entries(self, msg):
+        new = msg.entries[self.lsn - msg.after :]
+        self.log.extend(new)
+        return bool(new)
+
+    def on_entries(self, msg):
+        if self.store_entries(msg) is not False:
+            self.save()
+        self.reply(msg, "ack", epoch=msg.epoch, lsn=msg.after + len(msg.entries))
+
+    def on_ack(self, msg):
+        self.follower_lsn[msg.src] = max(self.follower_lsn[msg.src], msg.lsn)
+
+
+# %% wait
+class SemiSyncLeader(Follower):
+    def acknowledge(self, write, lsn):
+        self.waiting[lsn - 1] = write  # place -> request
+
+    def on_ack(self, msg):
+        super().on_ack(msg)
+        for place in [place for place in self.waiting if place < msg.lsn]:
+            self.reply(self.waiting.pop(place), "ok")
+
+
+# %% resume
+class GapDetector(SemiSyncLeader):
+    def on_entries(self, msg):
+        if msg.after > self.lsn:
+            self.reply(msg, "reject", epoch=msg.epoch, lsn=self.lsn)
+            return
+        super().on_entries(msg)
+
+    def back_off(self, follower, lsn):
+        self.follower_lsn[follower] = min(self.follower_lsn[follower], lsn)
+
+
+# %% truncate
+class Truncator(GapDetector):
+    def on_entries(self, msg):
+        if msg.after > self.lsn or self.epoch_at(msg.after) != msg.prev_epoch:
+            self.reply(msg, "reject", epoch=msg.epoch, lsn=min(self.lsn, msg.after - 1))
+            return
+        super().on_entries(msg)
+
+    def store_entries(self, msg):
+        changed = False
+        for place, entry in enumerate(msg.entries, msg.after):
+            if place >= self.lsn or self.log[place][0] != entry[0]:
+                self.log[place:] = [tuple(entry)]
+                changed = True
+        return changed
+
+
+# %% fence
+class FencingFollower(Truncator):
+    def on_entries(self, msg):
         if msg.epoch < self.epoch:
             return
         if (msg.epoch, msg.src) != (self.epoch, self.leader):
             self.epoch, self.leader = msg.epoch, msg.src
             self.save()
-            self.follow()
-        if msg.start > self.length or self.epoch_before(msg.start) != msg.before:
-            self.reply(msg, "differ", epoch=self.epoch, upto=min(self.length, msg.start - 1))
-            return
-        changed = False
-        for place, entry in enumerate(msg.entries, msg.start):
-            if place >= self.length or self.log[place][0] != entry[0]:
-                self.log[place:] = [tuple(entry)]
-                changed = True
-        if changed:
-            self.save()
-        self.reply(msg, "have", epoch=self.epoch, upto=msg.start + len(msg.entries))
+            self.start_following()
+        super().on_entries(msg)
 
-    def on_have(self, msg):
+
+# %% reelect
+class ReelectedLeader(FencingFollower):
+    def start_leading(self):
+        super().start_leading()
+        self.waiting = {}
+
+    def start_following(self):
+        self.waiting = {}
+
+
+# %% count
+class Replica(ReelectedLeader):
+    def on_ack(self, msg):
         if self.leader != self.name or msg.epoch != self.epoch:
             return
-        self.next[msg.src] = max(self.next[msg.src], msg.upto)
-        for place in [place for place in self.waiting if place < msg.upto]:
-            self.reply(self.waiting.pop(place), "ok")
-
-    def on_differ(self, msg):
-        if self.leader == self.name and msg.epoch == self.epoch:
-            self.next[msg.src] = min(self.next[msg.src], msg.upto)
+        super().on_ack(msg)

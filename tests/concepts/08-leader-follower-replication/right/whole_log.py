@@ -1,48 +1,75 @@
-# about: A right answer built in another way: the leader always sends its whole log, so nobody ever has to say `differ`.
+# about: A right answer built in another way: the leader always sends its whole log, so nobody ever has to say `reject`.
 
-# %% server
-class Server(Member):
-    """Sends everything, and compares from the beginning."""
-
-    def lead(self):
-        self.requests = []  # (length of the log with this write, its request)
-
-    def follow(self):
-        pass
-
+# %% write
+class Leader(ReplicaBase):
     def on_write(self, msg):
         if self.leader != self.name:
             return
         self.log = [*self.log, (self.epoch, msg.value)]
-        self.requests.append((len(self.log), msg))
         self.save()
-        self.tell()
+        self.acknowledge(msg, self.lsn)
+        self.replicate()
 
-    def tell(self):
-        self.broadcast(self.others, "append", epoch=self.epoch, start=0, before=0, entries=self.log)
 
-    def on_append(self, msg):
+# %% send
+class Sender(Leader):
+    def send_entries(self, follower):
+        self.send(follower, "entries", epoch=self.epoch, after=0, prev_epoch=0, entries=self.log)
+
+
+# %% store
+class Follower(Sender):
+    def on_entries(self, msg):
         if msg.epoch >= self.epoch:
             self.epoch, self.leader = msg.epoch, msg.src
             same = 0
-            while (
-                same < min(len(msg.entries), len(self.log)) and msg.entries[same] == self.log[same]
-            ):
+            while same < min(len(msg.entries), self.lsn) and msg.entries[same] == self.log[same]:
                 same += 1
             if same < len(msg.entries):
                 self.log = list(msg.entries)
             self.save()
-            self.reply(msg, "have", epoch=msg.epoch, upto=len(msg.entries))
+            self.reply(msg, "ack", epoch=msg.epoch, lsn=len(msg.entries))
 
-    def on_have(self, msg):
+
+# %% wait
+class SemiSyncLeader(Follower):
+    def start_leading(self):
+        self.requests = []  # (LSN of a write, its request)
+
+    def acknowledge(self, write, lsn):
+        self.requests.append((lsn, write))
+
+    def on_ack(self, msg):
         if (self.leader, self.epoch) == (self.name, msg.epoch):
-            for length, request in self.requests:
-                if length <= msg.upto:
+            for lsn, request in self.requests:
+                if lsn <= msg.lsn:
                     self.reply(request, "ok")
-            self.requests = [(length, r) for length, r in self.requests if length > msg.upto]
+            self.requests = [(lsn, r) for lsn, r in self.requests if lsn > msg.lsn]
 
-    def on_differ(self, msg):
-        pass
+
+# %% resume
+class GapDetector(SemiSyncLeader):
+    pass
+
+
+# %% truncate
+class Truncator(GapDetector):
+    pass
+
+
+# %% fence
+class FencingFollower(Truncator):
+    pass
+
+
+# %% reelect
+class ReelectedLeader(FencingFollower):
+    pass
+
+
+# %% count
+class Replica(ReelectedLeader):
+    pass
 
 
 # %% numbers

@@ -21,8 +21,21 @@ CURRENT = "older epochs are ignored"
 
 
 def replicates_safely(trace: Trace) -> Verdict:
-    """Check every `append`, `have` and `ok`, and every change in the length of a log."""
-    cluster = _Cluster()
+    """Check every `entries`, `ack` and `ok`, and every change in the length of a log."""
+    return _first_violation(trace, _Cluster())
+
+
+def followers_are_truthful(trace: Trace) -> Verdict:
+    """Leave out `ok` and epochs, for the steps in which replication is still asynchronous."""
+    return _first_violation(trace, _Cluster(waits=False, fences=False))
+
+
+def replicates_without_fencing(trace: Trace) -> Verdict:
+    """Leave out epochs, for the steps in which a follower still accepts any leader."""
+    return _first_violation(trace, _Cluster(fences=False))
+
+
+def _first_violation(trace: Trace, cluster: _Cluster) -> Verdict:
     for step in timeline(trace):
         verdict = cluster.follow(step)
         if verdict is not None:
@@ -30,17 +43,23 @@ def replicates_safely(trace: Trace) -> Verdict:
     return Verdict(MATCHING, "ok", "Every acknowledgment was true, and stayed true.")
 
 
-def _entries(append: Message) -> dict[int, Any]:
-    """Return the entries of an `append` by their place."""
-    start, entries = field(append, "start", int), field(append, "entries", tuple | list)
+def _entries(msg: Message) -> dict[int, Any]:
+    """Return the entries of a message by their index in the log."""
+    start, entries = field(msg, "after", int), field(msg, "entries", tuple | list)
     pairs = enumerate(entries or (), start) if start is not None else ()
     return {place: one for place, one in pairs if isinstance(one, tuple | list) and len(one) > 1}
+
+
+def _length(shown: dict[str, Any]) -> int:
+    return int(shown.get("length", shown.get("lsn", 0)))  # version 1 shows `length`
 
 
 class _Cluster:
     """What the messages so far prove about each server."""
 
-    def __init__(self) -> None:
+    def __init__(self, waits: bool = True, fences: bool = True) -> None:
+        self.waits = waits  # whether `ok` has to wait for a follower
+        self.fences = fences  # whether a follower has to ignore older epochs
         self.saved = Saved()
         self.delivered: dict[int, Message] = {}
         self.handling: dict[int, Message] = {}  # by handler
@@ -50,9 +69,9 @@ class _Cluster:
         self.received: dict[str, set[tuple[int, Any]]] = defaultdict(set)  # (place, epoch)
         self.epochs: dict[str, int] = defaultdict(int)  # the newest that each has answered in
         self.shown: dict[str, dict[str, Any]] = defaultdict(dict)
-        # By follower: the newest epoch of an `append`, and the length acknowledged in it.
+        # By follower: the newest epoch of `entries`, and the length acknowledged in it.
         self.promised: dict[str, tuple[int, int]] = defaultdict(lambda: (0, 0))
-        self.haves: dict[int, int] = {}  # by message: the epoch of the `append` that it answers
+        self.acks: dict[int, int] = {}  # by message: the epoch of the `entries` that it answers
         self.confirmed: dict[str, set[tuple[int, Any]]] = defaultdict(set)  # by leader
 
     def follow(self, step: Step) -> Verdict | None:
@@ -64,9 +83,9 @@ class _Cluster:
             return self._shows(step)
         elif step.what == "send":
             msg = step.data
-            if msg.kind == "mine":
+            if msg.kind == "log_end":
                 self.epochs[msg.src] = max(self.epochs[msg.src], msg.epoch)
-            check = {"append": self._append, "have": self._have, "ok": self._ok}.get(msg.kind)
+            check = {"entries": self._send, "ack": self._ack, "ok": self._ok}.get(msg.kind)
             return check(step, msg) if check else None
         return None
 
@@ -74,20 +93,20 @@ class _Cluster:
         self.delivered[msg.id] = self.handling[step.event] = msg
         if msg.kind == "write":
             self.saved.learn(msg.dst, [msg.value])
-        elif msg.kind == "append":
+        elif msg.kind == "entries":
             entries = [(place, entry[0]) for place, entry in _entries(msg).items()]
             self.received[msg.dst].update(entries)
             self.saved.learn(msg.dst, entries)
             if (field(msg, "epoch", int) or 0) > self.promised[msg.dst][0]:
                 self.promised[msg.dst] = msg.epoch, 0  # a newer leader may have other entries
-        elif msg.id in self.haves:
-            log = self.logs[self.haves[msg.id]]
-            self.confirmed[msg.dst].update(one for one in log.items() if one[0] < msg.upto)
+        elif msg.id in self.acks:
+            log = self.logs[self.acks[msg.id]]
+            self.confirmed[msg.dst].update(one for one in log.items() if one[0] < msg.lsn)
 
-    def _append(self, step: Step, msg: Message) -> Verdict | None:
-        epoch, start = field(msg, "epoch", int), field(msg, "start", int)
-        if start and field(msg, "before", int) is not None:
-            self.logs[epoch][start - 1] = msg.before
+    def _send(self, step: Step, msg: Message) -> Verdict | None:
+        epoch, start = field(msg, "epoch", int), field(msg, "after", int)
+        if start and field(msg, "prev_epoch", int) is not None:
+            self.logs[epoch][start - 1] = msg.prev_epoch
         for place, (its, value, *_) in _entries(msg).items():
             self.logs[epoch][place] = its
             if isinstance(value, str) and value not in self.places:
@@ -98,15 +117,15 @@ class _Cluster:
                     return step.violation(SAVED, f"{said}had saved that entry itself")
         return None
 
-    def _have(self, step: Step, msg: Message) -> Verdict | None:
-        server, upto = msg.src, field(msg, "upto", int)
+    def _ack(self, step: Step, msg: Message) -> Verdict | None:
+        server, upto = msg.src, field(msg, "lsn", int)
         epoch = field(self.delivered.get(msg.re, msg), "epoch", int)
         if upto is None or epoch is None:
             return None
-        said = f"{server} acknowledged {upto} entries to {msg.dst} in epoch {epoch} at "
+        said = f"{server} confirmed LSN {upto} to {msg.dst} in epoch {epoch} at "
         said += f"{step.time:,.0f} ms"
         newest = max(self.epochs[server], self.shown[server].get("epoch", 0))
-        if epoch < newest:
+        if epoch < newest and self.fences:
             return step.violation(CURRENT, f"{said}, although it already knew of epoch {newest}")
         log = self.logs[epoch]
         if upto > max(log, default=-1) + 1:
@@ -115,25 +134,26 @@ class _Cluster:
             if entry[0] >= upto or self.saved.has(server, entry) or self.made.get(entry) == server:
                 continue
             if entry in self.received[server]:
-                return step.violation(SAVED, f"{said}, without saving its entry {entry[0]}")
-            said += f", but it never received the leader's entry at position {entry[0]}"
+                said += f", without saving the entry at LSN {entry[0] + 1}"
+                return step.violation(SAVED, said)
+            said += f", but it never received the leader's entry at LSN {entry[0] + 1}"
             return step.violation(MATCHING, said)
-        self.haves[msg.id] = self.epochs[server] = epoch
+        self.acks[msg.id] = self.epochs[server] = epoch
         self.promised[server] = max(self.promised[server], (epoch, upto))
         return None
 
     def _ok(self, step: Step, msg: Message) -> Verdict | None:
         request = self.delivered.get(msg.re)
-        if request is None or request.kind != "write":
+        if request is None or request.kind != "write" or not self.waits:
             return None
         entry = self.places.get(request.value)
         if entry in self.confirmed[msg.src]:
             return None
         said = f"{msg.src} acknowledged write {request.value} at {step.time:,.0f} ms"
         cause = self.handling.get(step.event)
-        epoch = self.haves.get(cause.id) if cause else None
+        epoch = self.acks.get(cause.id) if cause else None
         if entry and epoch is not None and epoch < entry[1]:
-            said += f" in epoch {entry[1]}, because of a “have” from epoch {epoch}"
+            said += f" in epoch {entry[1]}, because of a follower's reply from epoch {epoch}"
             return step.violation(CURRENT, said)
         if entry and epoch and self.logs[epoch].get(entry[0], entry[1]) != entry[1]:
             said += f" in epoch {epoch}, although it had stored that write in epoch {entry[1]}"
@@ -142,9 +162,9 @@ class _Cluster:
 
     def _shows(self, step: Step) -> Verdict | None:
         server, shown = step.node, self.shown[step.node]
-        before = shown.get("length", 0)
+        before = _length(shown)
         shown.update({name: value for name, value in step.data.items() if isinstance(value, int)})
-        length, promised = shown.get("length", 0), self.promised[server][1]
+        length, promised = _length(shown), self.promised[server][1]
         if length >= min(before, promised):
             return None
         said = f"the log of {server} shrank to {length} entries at {step.time:,.0f} ms, after it "

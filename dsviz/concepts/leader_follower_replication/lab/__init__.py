@@ -1,0 +1,34 @@
+"""Lab 08 · Logs that agree.
+
+The learner writes a replica that leads and follows. A given controller chooses the leader.
+"""
+
+from __future__ import annotations
+
+from dsviz.concepts.leader_follower_replication.lab._demo import BENCHMARK, DEMO
+from dsviz.concepts.leader_follower_replication.lab._properties import RULES
+from dsviz.concepts.leader_follower_replication.lab._situations import AGREES, HIDDEN, STAYS
+from dsviz.concepts.leader_follower_replication.lab._steps import CHECKS
+from dsviz.concepts.leader_follower_replication.lab._version1 import VERSION1
+from dsviz.grading.kit import number, stepwise_lab
+from dsviz.old_names import moved_from
+
+__getattr__ = moved_from(__name__)
+
+LAB = stepwise_lab(
+    "08-leader-follower-replication",
+    "Logs that agree",
+    (*CHECKS, STAYS, AGREES, HIDDEN),
+    DEMO,
+    BENCHMARK,
+    VERSION1,
+    numbers=(
+        number("writes lost", 20, 1, "how many writes arrive during the lag?"),
+        number(
+            "ms to wait", 5.4, 0.2, "add the waits for the first of five and the next of four",
+            near={24: "the followers work in parallel, so their times do not add up"},
+        ),
+    ),
+    rules=RULES,
+    visible_seeds=(1, 2, 3),
+)  # fmt: skip

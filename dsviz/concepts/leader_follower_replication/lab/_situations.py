@@ -1,0 +1,174 @@
+"""The faults of lab 08, and its graded checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.leader_follower_replication.lab._cluster import SERVERS, cluster, reelected
+from dsviz.concepts.leader_follower_replication.lab._properties import JUDGED
+from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.sim.faults import Crash, Cut, Delay, Partition, PowerLoss, Restart
+
+# Each situation strikes 1 ms after a write was sent, at every seed: it is a matter of single ms.
+RUNS = Setting(cluster, JUDGED, ("Replica",), begin=151.0, spread=1)
+
+CALM = Situation("nothing goes wrong", "Which servers have a write when it is acknowledged?")
+#: The adversary reads a run as it is, so it also needs the names of version 1.
+REPLICATION = ("entries", "ack", "reject", "append", "have", "differ")
+AIMED = Attack(
+    Adversary(
+        SERVERS,
+        (
+            Late(REPLICATION, (40, 150)),
+            Lose(REPLICATION),
+            Repeat(REPLICATION),
+            Kill((2, 110), power=True),
+            Isolate((110,), among=(*SERVERS, "ctl")),
+        ),
+        cases=6,
+        since=100,
+        until=300,
+        reach=60,
+    ),
+    (
+        CALM,
+        Situation(
+            "the leader is cut off",
+            "",
+            lambda at: [Partition(("a",), ("b", "c", "ctl"), at, 110)],
+        ),
+    ),
+)
+STAYS = situations(
+    RUNS,
+    "what is acknowledged stays",
+    3,
+    CALM,
+    Situation(
+        "the leader crashes",
+        "Does a follower have the write when the leader acknowledges it?",
+        lambda at, later: [Crash("a", at + later)],
+        after=(0, 3, 9),
+    ),
+    Situation(
+        "a follower restarts, then the leader crashes",
+        "Does the follower truncate anything before it has seen a conflict?",
+        lambda at: [Crash("b", at), Restart("b", at + 5), Crash("a", at + 24), Crash("c", at + 24),
+                    Restart("c", at + 60)],
+    ),
+    Situation(
+        "both followers lose power",
+        "Does a follower save an entry before it acknowledges it?",
+        lambda at, later: [
+            PowerLoss("b", at + later), PowerLoss("c", at + later), Crash("a", at + later + 4),
+            Restart("b", at + later + 12), Restart("c", at + later + 12),
+        ],
+        after=(4.5, 6.5),
+    ),
+    Situation(
+        "the leader loses power",
+        "How many disks have a write when it is acknowledged?",
+        lambda at, later: [
+            Cut("a", "c", at, later), PowerLoss("a", at + later), Crash("b", at + later),
+            Restart("a", at + later + 10),
+        ],
+        after=(38,),
+    ),
+    label="acknowledged writes survive",
+)  # fmt: skip
+STALE_ACK = Situation(
+    "a reply from an earlier epoch reaches the reelected leader",
+    "The leader's log has been overwritten since this reply was sent. Does it check the epoch?",
+    lambda at: [
+        Partition(("a",), ("b", "c"), 100, 95),  # only a has x1 to x3
+        Partition(("c",), ("a", "b"), 100, 215),  # only c has y
+        Delay(180, "b", "a", 280, 20),  # b confirms the x entries, which y will replace
+        Cut("c", "b", 315, 100),
+        Cut("a", "b", 415, 100), Cut("a", "c", 415, 100),  # only a has v
+    ],
+    setting=replace(RUNS, cluster=reelected),
+)  # fmt: skip
+REELECTED = Situation(
+    "a leader is reelected after its log was overwritten",
+    "What does it still remember from its earlier epoch, and is that still true?",
+    lambda at: [
+        Partition(("a",), ("b", "c"), 100, 95),  # only a has x1 to x3
+        Partition(("c",), ("a", "b"), 100, 215),  # b confirms them, and y will replace them
+        Cut("c", "b", 315, 100),
+        Cut("a", "b", 415, 100),
+        Delay(40, "c", "a", 415, 60),  # a reply that does not cover v arrives after v
+    ],
+    setting=replace(RUNS, cluster=reelected),
+)  # fmt: skip
+AGREES = situations(
+    RUNS,
+    "logs agree",
+    2,
+    Situation(
+        "a follower was down",
+        "Its log is shorter than the leader's. Where must the leader resume?",
+        lambda at: [Crash("c", at), Crash("a", at + 60), Restart("c", at + 60)],
+    ),
+    Situation(
+        "an old leader returns before the new one has any writes",
+        "How much of the old leader's log is known to match the new leader's?",
+        lambda at, later: [Partition(("a",), ("b", "c", "ctl"), at, later)],
+        after=(85, 95, 105),
+    ),
+    Situation(
+        "a leader is cut off, comes back, and leads again",
+        "It has entries that no other server received. When are they truncated?",
+        lambda at, later: [
+            Partition(("a",), ("b", "c", "ctl"), at, 110),
+            Cut("c", "b", at + 125, later - 125), Crash("c", at + later),
+        ],
+        after=(165, 195),
+    ),
+    Situation(
+        "an old message arrives late",
+        "Can a late message remove entries that arrived after it was sent?",
+        lambda at, later: [
+            Cut("a", "c", at, later), Delay(45, "a", "b", at, 30), Crash("a", at + later),
+        ],
+        after=(58, 76),
+    ),
+    Situation(
+        "a former leader's message arrives late",
+        "Is the sender still the leader when its message arrives?",
+        lambda at, later: [
+            Cut("a", "c", at, 30), Delay(190, "a", "b", at, 30), Crash("a", at + 30),
+            Crash("c", at + later), Restart("a", at + later),
+        ],
+        after=(204, 218),
+    ),
+    Situation(
+        "three leaders, one after the other",
+        "A follower has as many entries as you. Are they the same ones?",
+        lambda at: [
+            Cut("a", "b", at, 80), Cut("a", "c", at, 80), Crash("a", at + 80),
+            Crash("c", at + 245), Restart("a", at + 245),
+            Crash("b", at + 390), Restart("c", at + 400),
+        ],
+    ),
+    Situation(
+        "a follower learns of the new epoch only from the new leader",
+        "Does it remember that epoch when a message of the old leader arrives?",
+        lambda at: [
+            Cut("ctl", "b", at, 260), Cut("a", "ctl", at, 90), Cut("a", "c", at, 130),
+            Delay(170, "a", "b", at, 90),
+        ],
+    ),
+    STALE_ACK,
+    AIMED,
+    REELECTED,
+)  # fmt: skip
+STORM = Schedule(
+    ("Crash", "Partition", "Cut", "Delay", "Duplicate", "Reorder"),
+    (1, 3), SERVERS, since=0.2, until=0.8, longest=0.4,
+)  # fmt: skip
+HIDDEN = hidden(
+    RUNS, "mishaps by chance, hidden seeds", 3, STORM, STAYS, AGREES,
+    label="random faults, hidden seeds",
+)  # fmt: skip

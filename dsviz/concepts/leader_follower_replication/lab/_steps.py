@@ -1,0 +1,209 @@
+"""The check of each step of lab 08. Its first situation is the fault that motivates the step."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from dsviz.concepts.leader_follower_replication.lab import _invariants as invariants
+from dsviz.concepts.leader_follower_replication.lab import _step_properties as checks
+from dsviz.concepts.leader_follower_replication.lab._cluster import SERVERS, App, Scripted
+from dsviz.concepts.leader_follower_replication.lab._situations import REELECTED, STALE_ACK
+from dsviz.grading.kit import Setting, Situation, promises, step
+from dsviz.grading.lab import Classes, Property
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Fault, Restart
+from dsviz.sim.network import Network
+from dsviz.sim.node import Node, Op
+from dsviz.sim.open_loop import OpenLoop
+from dsviz.sim.scenario import Scenario
+
+Elections = tuple[tuple[float, str], ...]  # (ms, the names of the two servers that are asked)
+
+
+class Inspector(App):
+    """Reads from the leader, and asks each server for its own log."""
+
+    shows = ()  # type: ignore[assignment]
+
+    def on_timer_begin(self) -> None:
+        if self._current is not None and self._current.f == "read":
+            super().on_timer_begin()
+        else:
+            OpenLoop.on_timer_begin(self)
+
+
+def small(
+    writes: Sequence[float], elections: Elections, classes: Classes, seed: int, over: float
+) -> Scenario:
+    """Return a run that is small enough to follow, with writes and failovers at these times."""
+    end = writes[-1] + 55
+    sent = tuple(Op("write", "log", f"w{n}", "a", at) for n, at in enumerate(writes, 1))
+    asked = (Op("get_log", server, to=server, at=end + 1) for server in SERVERS)
+    nodes: dict[str, Node] = {
+        "app": App(operations=sent, timeout=1000.0),
+        "reader": Inspector(operations=(Op("read", "log", to="a", at=end), *asked), timeout=60.0),
+        "ctl": Scripted(elections=elections),
+    }
+    nodes |= dict.fromkeys(SERVERS, classes["Replica"]())
+    return Scenario("three servers", nodes, end + 10, Network(2.0))
+
+
+def _runs(writes: Sequence[float], elections: Elections = (), *checked: Property) -> Setting:
+    return Setting(partial(small, writes, elections), (no_errors, *checked), ("Replica",))
+
+
+def _situation(
+    name: str, writes: Sequence[float], elections: Elections, *faults: Fault
+) -> Situation:
+    advice = "Step through the run, and compare each follower's log with the leader's."
+    return Situation(name, advice, lambda at: faults, setting=_runs(writes, elections))
+
+
+def _checking(*checked: Property) -> Setting:
+    return _runs(THREE, (), *checked)
+
+
+def _isolated(server: str, at: float, ms: float) -> list[Fault]:
+    """Return faults that lose what a server sends to the other two."""
+    return [Cut(server, other, at, ms) for other in SERVERS if other != server]
+
+
+THREE = (20, 42, 64)
+FAILOVER: Elections = ((65, "bc"),)  # the new leader is announced 15 ms later
+
+CALM = _situation("no faults", THREE, ())
+BURST = _situation("writes arrive close together", (20, 22, 24, 27, 42), ())
+LEADER_RESTARTS = _situation(
+    "the leader restarts", (20, 64, 86), (), Crash("a", 35), Restart("a", 40)
+)
+LATE_ENTRIES = _situation("an old message arrives late", THREE, (), Delay(55, "a", "b", 15, 20))
+LATE_ACKS = _situation("an old ack arrives late", THREE, (), Delay(45, "b", "a", 15, 20))
+DUPLICATES = _situation("messages arrive twice", THREE, (), Duplicate(1.0, "a", "b", 15, 60))
+LOST_ENTRIES = _situation("the leader's messages are lost", THREE, (), *_isolated("a", 15, 40))
+ONE_FOLLOWER = _situation("one follower is down", THREE, (), Crash("c", 10))
+LEADER_CRASHES = _situation(
+    "the leader crashes before w2 reaches a follower",
+    (20, 42, 95), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55),
+)  # fmt: skip
+GAPS = tuple(
+    _situation(
+        f"c misses {missed}, and then b becomes the leader",
+        writes, FAILOVER, Crash("c", at), Crash("a", 58), Restart("c", 60),
+    )
+    for missed, writes, at in (
+        ("w2", (20, 42, 115), 35),
+        ("all the writes", (20, 24, 28, 32, 36, 40, 44, 48, 115), 10),
+    )
+)  # fmt: skip
+RETURNS = _situation(
+    "a former leader returns with entries that no other server has",
+    (20, 38, 42, 46, 95, 130), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55), Restart("a", 110),
+)  # fmt: skip
+RETURNS_EARLY = _situation(
+    "a former leader returns before the new one has any writes",
+    (20, 42, 130), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55), Restart("a", 90),
+)  # fmt: skip
+RETURNS_LATE = tuple(
+    _situation(
+        f"a former leader with {length} entries returns two epochs later",
+        (20, *unsent, 95, 170), (*FAILOVER, (110, "bc")),
+        *_isolated("a", 35, 20), Crash("a", 55), Restart("a", 135),
+    )
+    for length, unsent in ((2, (42,)), (3, (42, 46)))
+)  # fmt: skip
+OLD_LEADER = _situation(
+    "a former leader's message arrives late",
+    (20, 42, 95, 150), FAILOVER, Delay(80, "a", "b", 43, 5), Cut("a", "c", 43, 5), Crash("a", 48),
+)  # fmt: skip
+UNINFORMED_FOLLOWER = _situation(
+    "b learns of the new epoch only from the new leader",
+    (20, 95, 150), ((65, "ac"),), Cut("ctl", "b", 45, 170), Delay(80, "a", "b", 35, 20),
+)  # fmt: skip
+UNINFORMED_LEADER = _situation(
+    "a learns of the new epoch only from the new leader",
+    (20, 95, 150), FAILOVER, Cut("ctl", "a", 45, 170),
+)  # fmt: skip
+LEADS_AGAIN = tuple(
+    _situation(
+        name, (20, 42, 95, 170), (*FAILOVER, (120, "ab")),
+        *_isolated("a", 35, 55), Cut("c", "b", 90, 25), Crash("c", 115), *more,
+    )
+    for name, more in (
+        ("a leads again after w2 was truncated", ()),
+        ("a leads again, and never heard from ctl in between", (Cut("ctl", "a", 60, 55),)),
+    )
+)  # fmt: skip
+
+ASYNCHRONOUS = (checks.saved_before_ok, checks.every_write_is_acknowledged)
+SEMI_SYNCHRONOUS = (
+    invariants.replicates_without_fencing,
+    checks.acknowledged_once,
+    checks.last_write_is_acknowledged,
+)
+REPAIRING = _checking(*SEMI_SYNCHRONOUS, checks.followers_catch_up)
+FENCING = _checking(
+    checks.one_leader_per_epoch, invariants.replicates_safely, *REPAIRING.promises[2:]
+)
+#: A stale ack also points the leader beyond its log. Show the violation, and not that exception.
+COUNTING = replace(FENCING, promises=(invariants.replicates_safely, *FENCING.promises))
+
+CHECKS = (
+    step(
+        "write", _checking(checks.writes_are_appended, *ASYNCHRONOUS), {"Replica": "Leader"}, CALM
+    ),
+    step(
+        "send",
+        _checking(checks.messages_describe_the_log, invariants.followers_are_truthful),
+        {"Replica": "Sender"},
+        CALM,
+        LEADER_RESTARTS,
+    ),
+    step(
+        "store",
+        _checking(
+            checks.acks_are_exact,
+            invariants.followers_are_truthful,
+            checks.sends_only_what_is_missing,
+            checks.followers_catch_up,
+            checks.followers_reply,
+        ),
+        {"Replica": "Follower"},
+        CALM,
+        BURST,
+        DUPLICATES,
+        LATE_ENTRIES,
+        LATE_ACKS,
+    ),
+    step(
+        "wait",
+        _checking(promises.acked_records_survive, *SEMI_SYNCHRONOUS, checks.none_is_skipped),
+        {"Replica": "SemiSyncLeader"},
+        replace(LEADER_CRASHES, advice="Which servers have a write when it is acknowledged?"),
+        BURST,
+        LOST_ENTRIES,
+        ONE_FOLLOWER,
+    ),
+    step("resume", REPAIRING, {"Replica": "GapDetector"}, *GAPS, CALM),
+    step(
+        "truncate",
+        REPAIRING,
+        {"Replica": "Truncator"},
+        RETURNS,
+        *RETURNS_LATE,
+        RETURNS_EARLY,
+        LATE_ENTRIES,
+        *GAPS,
+    ),
+    step(
+        "fence",
+        FENCING,
+        {"Replica": "FencingFollower"},
+        OLD_LEADER,
+        UNINFORMED_FOLLOWER,
+        UNINFORMED_LEADER,
+    ),
+    step("reelect", FENCING, {"Replica": "ReelectedLeader"}, *LEADS_AGAIN, REELECTED),
+    step("count", COUNTING, {"Replica": "Replica"}, STALE_ACK, CALM),
+)

@@ -1,0 +1,22 @@
+"""The names and steps of lab 08 in notebooks of version 1."""
+
+from __future__ import annotations
+
+from dsviz.concepts.leader_follower_replication.lab._situations import CALM, RUNS
+from dsviz.grading.kit import Renamed, Version1, situations
+
+WRITTEN = {"Server": "server"}
+VERSION1 = Version1(
+    cells=WRITTEN,
+    classes={"Replica": "Server"},
+    rules={1: 2, 2: 1, 3: 2, 4: 5, 5: 6, 6: 3, 7: 4, 8: 7},
+    steps=(situations(RUNS, "it replicates", 0, CALM, step="server"),),
+    messages=(
+        Renamed("append", "entries", {"start": "after", "before": "prev_epoch"}),
+        Renamed("have", "ack", {"upto": "lsn"}),
+        Renamed("differ", "reject", {"upto": "lsn"}),
+        Renamed("beat", "heartbeat"),
+        Renamed("who", "get_log_end"),
+        Renamed("mine", "log_end", {"last": "last_epoch", "length": "lsn"}),
+    ),
+)
