@@ -21,7 +21,9 @@ MODULES = {
     "concepts.consensus.lab_invariants": "concepts.consensus.lab._invariants",
     "concepts.idempotence.lab.hints": "concepts.idempotence.lab._hints",
     "concepts.idempotence.lab.invariants": "concepts.idempotence.lab._invariants",
-    "concepts.leader_follower_replication.lab_invariants": "concepts.leader_follower_replication.lab._invariants",
+    "concepts.leader_follower_replication.lab_invariants": (
+        "concepts.leader_follower_replication.lab._invariants"
+    ),
     "check.counterexample": "check.exhaustive.counterexample",
     "check.edn": "check.histories.edn",
     "check.events": "check.histories.events",

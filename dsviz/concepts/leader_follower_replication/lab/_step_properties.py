@@ -7,7 +7,7 @@ from typing import Any
 
 from dsviz.check.timeline import Saved, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.concepts.leader_follower_replication.lab._invariants import SAVED
+from dsviz.concepts.leader_follower_replication.lab._invariants import CURRENT, SAVED
 from dsviz.grading.kit.promises import broken
 from dsviz.history import Operation
 from dsviz.trace import Message, Trace
@@ -182,9 +182,9 @@ def followers_reply(trace: Trace) -> Verdict:
     steps = timeline(trace)
     answered = {step.event for step in steps if step.sends("ack")}
     for step in steps:
-        if step.receives("entries") and step.event not in answered:
-            if step.time < trace.duration - 5:  # otherwise its sync may outlast the run
-                return step.violates(EXACT, "received “entries”", "but sent no “ack”")
+        in_time = step.time < trace.duration - 5  # otherwise its sync may outlast the run
+        if step.receives("entries") and in_time and step.event not in answered:
+            return step.violates(EXACT, "received “entries”", "but sent no “ack”")
     return Verdict(EXACT, "ok", "Every message got its ack.")
 
 
@@ -193,3 +193,14 @@ def none_is_skipped(trace: Trace) -> Verdict:
     if any(step.sends("get_log_end") for step in timeline(trace)):
         return last_write_is_acknowledged(trace)
     return every_write_is_acknowledged(trace)
+
+
+def new_epochs_are_saved(trace: Trace) -> Verdict:
+    """Check that a follower saves an epoch that it adopts, even if it rejects the entries."""
+    steps = timeline(trace)
+    wrote = {step.event for step in steps if step.what == "write"}
+    handled = {step.event for step in steps if step.receives("entries")}
+    for step in steps:
+        if step.what == "state" and "epoch" in step.data and step.event in handled - wrote:
+            return step.violates(CURRENT, f"adopted epoch {step.data['epoch']}", "without saving")
+    return Verdict(CURRENT, "ok", "Every new epoch was saved.")

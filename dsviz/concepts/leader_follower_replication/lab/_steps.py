@@ -121,6 +121,10 @@ UNINFORMED_FOLLOWER = _situation(
     "b learns of the new epoch only from the new leader",
     (20, 95, 150), ((65, "ac"),), Cut("ctl", "b", 45, 170), Delay(80, "a", "b", 35, 20),
 )  # fmt: skip
+UNINFORMED_AND_BEHIND = _situation(
+    "b learns of the new epoch from a message that it rejects",
+    (20, 95, 150), ((65, "ac"),), Cut("ctl", "b", 45, 170), Cut("a", "b", 15, 75),
+)  # fmt: skip
 UNINFORMED_LEADER = _situation(
     "a learns of the new epoch only from the new leader",
     (20, 95, 150), FAILOVER, Cut("ctl", "a", 45, 170),
@@ -144,7 +148,10 @@ SEMI_SYNCHRONOUS = (
 )
 REPAIRING = _checking(*SEMI_SYNCHRONOUS, checks.followers_catch_up)
 FENCING = _checking(
-    checks.one_leader_per_epoch, invariants.replicates_safely, *REPAIRING.promises[2:]
+    checks.one_leader_per_epoch,
+    checks.new_epochs_are_saved,
+    invariants.replicates_safely,
+    *REPAIRING.promises[2:],
 )
 #: A stale ack also points the leader beyond its log. Show the violation, and not that exception.
 COUNTING = replace(FENCING, promises=(invariants.replicates_safely, *FENCING.promises))
@@ -202,6 +209,7 @@ CHECKS = (
         {"Replica": "FencingFollower"},
         OLD_LEADER,
         UNINFORMED_FOLLOWER,
+        UNINFORMED_AND_BEHIND,
         UNINFORMED_LEADER,
     ),
     step("reelect", FENCING, {"Replica": "ReelectedLeader"}, *LEADS_AGAIN, REELECTED),
