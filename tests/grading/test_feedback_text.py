@@ -238,9 +238,9 @@ def test_a_passed_check_says_why_its_points_are_withheld():
 
 
 def test_a_failed_check_says_why_it_has_points():
-    marks = [replace(failed(name, "durable"), max=2) for name in "ab"]
+    marks = [replace(failed(name, "durable"), max=5) for name in "ab"]
     found = scored(lab_named(LOGS), marks, [], lambda step: Mark("", 0, 0, "", holds=True))
     for text in (" ".join(table(found.marks).split()), html(found.marks)):
-        assert "2 points are given here for the steps that you finished." in text
+        assert "5 points are given here for the steps that you finished." in text
         assert "1 point is given here for the steps that you finished." in text
         assert "Violation b." not in text
