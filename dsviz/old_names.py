@@ -23,6 +23,9 @@ MODULES = {
     "concepts.idempotence.lab.hints": "concepts.idempotence.lab._hints",
     "concepts.idempotence.lab.invariants": "concepts.idempotence.lab._invariants",
     "concepts.immutability.lab_invariants": "concepts.immutability.lab._invariants",
+    "concepts.leader_follower_replication.lab_invariants": (
+        "concepts.leader_follower_replication.lab._invariants"
+    ),
     "check.counterexample": "check.exhaustive.counterexample",
     "check.edn": "check.histories.edn",
     "check.events": "check.histories.events",
