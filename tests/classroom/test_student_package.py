@@ -144,12 +144,19 @@ def copies(texts):
     }
 
 
-# Lesson 20 teaches the shard and the mover that its lab asks for. Lab 11 rebuilds its lesson before
-# it goes beyond it.
+# These steps rebuild what their lessons show, before the labs go beyond them.
+REBUILT = {
+    "01-immutability": ("snapshot", "cas", "retention"),
+    "07-eventual-consistency": ("add", "remove"),
+    "08-leader-follower-replication": ("wait",),
+    "11-consensus": ("vote", "win", "remember", "repair", "restrict", "commit"),
+}
+# Lesson 20 teaches the shard and the mover that its lab asks for.
 TAUGHT = {
     *(
-        ("11-consensus", step, "dsviz/notebooks/course/11-consensus.ipynb")
-        for step in ("vote", "win", "remember", "repair", "restrict", "commit")
+        (slug, step, f"dsviz/notebooks/course/{slug}.ipynb")
+        for slug, steps in REBUILT.items()
+        for step in steps
     ),
     ("20-database-sharding", "shard", "dsviz/concepts/database_sharding/nodes.py"),
 }
