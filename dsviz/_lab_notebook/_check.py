@@ -64,7 +64,7 @@ def player_of(
     at = None
     if failure is not None:
         trace, verdict = failure
-        first = next((one for one in properties if one(trace).check == verdict.check), None)
+        first = next((one for one in properties if one(trace) == verdict), None)
         properties, at = properties if first is None else (first,), verdict.at
     scenario = replace(case.scenario, checks=tuple(properties))
     player = Player(scenario, seed=case.seed, title=f"Your code: {case.name}", at=at)

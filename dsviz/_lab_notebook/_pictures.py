@@ -89,7 +89,8 @@ class LabPictures:
             return replace(case.scenario, checks=check.properties)
 
         def numbers(situation: str) -> list[tuple[str, str]]:
-            return list(costs(self._lab, runs[situation][1].scenario, seed).items())
+            found = costs(self._lab, runs[situation][1].scenario, seed)
+            return [(f"{label} in this run", value) for label, value in found.items()]
 
         try:
             return Playground(build, numbers, situation=list(runs))

@@ -119,8 +119,8 @@ RULES = {
     ),
     invariants.NOT_LOST: Rule(
         2,
-        "Follow the item's tag in the player. Was it stored under a new tag, and kept by every "
-        "merge, removal and restart? Does the vector count exactly the changes received?",
+        "Follow the item's tag in the player. Was it stored under a new tag, and where does it "
+        "disappear? From step 5 on, the vector must not count a change before the cart has it.",
     ),
     "sites converge": Rule(3),
     invariants.ADD_WINS: Rule(
@@ -134,13 +134,13 @@ RULES = {
     invariants.STAYS_REMOVED: Rule(
         5,
         "Follow the item's tags in the player. Does each get a tombstone and leave the cart, and "
-        "do the tombstones survive every merge and restart? Does the vector count exactly the "
-        "changes received?",
+        "does every merge keep it out? From step 5 on, the vector must not count a change before "
+        "the cart has it.",
     ),
     invariants.MERGED: Rule(
         6,
-        "Only a replica's own changes and the states that it merges raise its counts. A state "
-        "can be old or repeated, and it includes what its sender got from the third replica.",
+        "A merge may raise a count, but never lower it or add to it, because a state can be old "
+        "or repeated. A state also includes what its sender got from the third replica.",
     ),
     invariants.WAITS: Rule(7, "Do you compare the token for every replica before you answer?"),
     "clients see what they did": Rule(7),

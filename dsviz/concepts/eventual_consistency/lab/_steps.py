@@ -178,6 +178,7 @@ WAITING = (
         alice=(add("milk", "a", 2), add("tea", "c", 8), read("b", 14)),
         until=130,
     ),
+    _run("a new client reads with an empty token", bob=(read("b", 2),)),
     _run("no gossip arrives", _apart("a", 1, 200), alice=(add("milk", "a", 2), read("a", 8))),
 )
 RESTARTING = (

@@ -31,7 +31,7 @@ LAB = stepwise_lab(
         ),
         number(
             "torn reads", 18.1, 0.6, "start from the probability of no write in 40 ms",
-            near={20: "that is λg, but two writes in one gap cause only one torn read"},
+            near={20: "that counts the writes, but two in one gap cause only one torn read"},
         ),
     ),
     hints=HINTS,

@@ -120,7 +120,8 @@ class _Store:
                     PINNED,
                     f"{reader}'s read at {until - LEASE:,.0f} ms should have pinned it",
                 )
-            said = f"the store had deleted version {version} {when}, although {why}"
+            did = "replied “gone” for" if name == HEAD_KEPT else "had deleted"
+            said = f"the store {did} version {version} {when}, although {why}"
             return step.violation(name, said)
         if step.time > until + GRACE:
             name, why = self._why_unneeded(version, reader, until)

@@ -38,15 +38,15 @@ RULES = {
     ),
     invariants.NEWEST: Rule(3, "Is the writer's version number compared with head?"),
     invariants.HEAD_KEPT: Rule(
-        4, "Is the newest version stored, and does it always count as needed?"
+        4, "Is the newest version stored and never deleted? An empty list is a version too."
     ),
     invariants.KEPT: Rule(
         4, "When did head move away from this version, and how long ago was that?"
     ),
     invariants.PINNED: Rule(
         4,
-        "Follow that pin. Does the read start it anew, does it last until its own “done” or "
-        "expiry, and does it make its version needed?",
+        "Look for that pin in the player's table. Is it on the version that the read returned, "
+        "and does it keep that version until its own “done” or, from step 7 on, its expiry time?",
     ),
     invariants.DELETED: Rule(
         5,
@@ -59,7 +59,9 @@ RULES = {
     invariants.SENDS_DONE: Rule(
         5, "Every page comes with a pin, even if no write is pending any more.", cost=True
     ),
-    invariants.IN_THE_LIST: Rule(6, "What shows that this very item is in the list?"),
+    invariants.IN_THE_LIST: Rule(
+        6, "Look at the versions in the player. Was this item published, and before the reply?"
+    ),
     "acked records survive": Rule(
         6, "Is each new list built from all the items of the page whose version it names?"
     ),
