@@ -94,7 +94,7 @@ def reelected(classes: Classes, seed: int, over: float) -> Scenario:
 def reelected_with_more_writes(classes: Classes, seed: int, over: float) -> Scenario:
     """Return the same with late writes that fill the indexes of the three old entries again."""
     scenario = reelected(classes, seed, over)
-    writes = tuple(Op("write", "log", f"v{i}", "s1", 720) for i in (1, 2, 3))
+    writes = tuple(Op("write", "log", f"v{i}", "s1", 750) for i in (1, 2, 3))
     late = Insists(operations=writes, timeout=over + WITHIN)
     return replace(scenario, nodes={**scenario.nodes, "cv": late})
 

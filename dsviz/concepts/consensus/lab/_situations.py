@@ -206,14 +206,18 @@ STALE = Situation(
     ],
     setting=REELECTED,
 )
+# The same, with time for a leader that goes back only one entry after each rejection.
 STALE_AFTER_BACKOFF = replace(
     STALE,
     faults=lambda at: [
-        Delay(360, "s3", "s1", at + 275, 65) if isinstance(fault, Delay) else fault
-        for fault in STALE.faults(at)
+        *ERASED.faults(at),
+        Delay(390, "s3", "s1", at + 295, 45),
+        Restart("s1", at + 465),
+        Crash("s2", at + 545),
+        Cut("s1", "s3", at + 645, 200),
     ],
     setting=replace(FIGURE8, cluster=reelected_with_more_writes),
-)  # a leader that goes back one entry at a time gets its first success later
+)
 LEADS_AGAIN = Situation(
     "a leader is reelected after its log was overwritten, without a restart",
     "What does this leader still remember from its earlier terms, and is that still true?",
