@@ -53,7 +53,7 @@ def node_classes(lab: Lab, work: tuple[Any, ...]) -> dict[str, type[Node]]:
 
 def code_in(lab: Lab, cells: Cells | None, classes: dict[str, type[Node]]) -> dict[str, str]:
     """Return the learner's cells as the grader would run them."""
-    found = cells or defining_cells(classes.values())
+    found = cells or defining_cells(lab, classes.values())
     return submitted({"cells": [dict(cell) for cell in found]}, lab).code()
 
 
@@ -82,7 +82,7 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
         outcome = not_ready(lab, current, classes, cells or ())
         if outcome is None:
             # Finding the cause takes seconds, so it waits until the learner asks.
-            known = cells or defining_cells(classes.values())
+            known = cells or defining_cells(lab, classes.values())
             marks = practice._marks(lab, work, step, known, failures.append)
             outcome = _outcome(lab, work, current, marks, cells)
             player = _player(lab, step, classes, marks)

@@ -68,13 +68,12 @@ def with_syntax_error(guide: Guide, classes: Iterable[type], cells: Cells) -> st
     return None
 
 
-def defining_cells(classes: Iterable[type]) -> list[dict[str, Any]]:
+def defining_cells(lab: Lab, classes: Iterable[type]) -> list[dict[str, Any]]:
     """Return the cells that define these classes, for a frontend that keeps no history."""
-    files = {
-        function.__code__.co_filename: None
-        for cls in classes
-        for owner in reversed(cls.__mro__)
-        if owner.__module__ == cls.__module__
-        for _, function in _functions(owner)
-    }
+    owners = [
+        one for cls in classes for one in cls.__mro__[::-1] if one.__module__ == cls.__module__
+    ]
+    places = {name: place for place, name in enumerate(lab.classes)}
+    owners.sort(key=lambda owner: places.get(owner.__name__, -1))
+    files = {one.__code__.co_filename: None for owner in owners for _, one in _functions(owner)}
     return [{"cell_type": "code", "source": "".join(linecache.getlines(file))} for file in files]

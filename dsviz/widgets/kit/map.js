@@ -1,10 +1,13 @@
 // The map of the course: its three parts, each with its lessons in numerical order.
 
+// A lesson is finished without its lab. The web edition updates only `share`, which has no lab there.
+const isFinished = (one) => one.finished || one.share >= 1;
+
 function view(kit) {
   const { concepts, chosen, next } = kit.state;
   const [passed, steps] = kit.state.first_lab;
   const first = concepts.find((one) => one.number === next);
-  const done = concepts.filter((one) => one.finished).length;
+  const done = concepts.filter((one) => isFinished(one)).length;
   kit.root.setAttribute("aria-label", "Map of the course");
   kit.root.classList.add("dk-map");
   kit.root.append(
@@ -27,7 +30,7 @@ function view(kit) {
 function station(kit, one) {
   const { chosen, concepts } = kit.state;
   const needed = concepts.find((other) => other.number === chosen).after.includes(one.number);
-  const state = one.finished ? "done" : one.share > 0 ? "begun" : one.there ? "there" : "planned";
+  const state = isFinished(one) ? "done" : one.share > 0 ? "begun" : one.there ? "there" : "planned";
   const words = { done: "done", begun: `${Math.round(one.share * 100)} % done`, there: "not started", planned: "not written yet" };
   const node = h(
     "button",
