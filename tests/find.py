@@ -28,8 +28,9 @@ from dsviz.grading.source import compiled, executed
 
 def setting_of(slug: str) -> Setting:
     """Return what the runs of a lab have in common: `RUNS`, where steps have their own settings."""
-    module = vars(lab_module(folder_of(slug)))
-    return next(v for v in (module.get("RUNS"), *module.values()) if isinstance(v, Setting))
+    module = lab_module(folder_of(slug))
+    found = (getattr(module, "RUNS", None), *vars(module).values())
+    return next(one for one in found if isinstance(one, Setting))
 
 
 def main(arguments: list[str]) -> int:

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from labtools import ROOT
+import version1
 
-from dsviz.grading.lab import lab_named
 from dsviz.grading.run import bounded
 from dsviz.grading.sandbox.judge import Host
-from dsviz.grading.submission import read_submission
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-LAB = lab_named("04-quorum")
-SOLUTION = read_submission(ROOT / "solutions/04-quorum/04-quorum.ipynb").code()
+LAB = version1.LAB
+SOLUTION = version1.solution().code()
 
 START = "class Bad(Node):\n    def on_write(self, msg):\n"
 

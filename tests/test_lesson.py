@@ -419,6 +419,7 @@ def test_the_map_shows_the_own_progress():
         ["predictions", 1, 3],
         ["quiz", 1, 5],
         ["interview", 1, 7],
+        ["lab steps", 0, 9],
     ]
     assert after["chosen"] == "04"
     assert "04 Quorum" in repr(lesson.concept_map())

@@ -4,19 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import wraps
 from typing import Any
 
 from dsviz._lab_notebook._check import code_in, node_classes, player_of
 from dsviz._lab_notebook._wording import not_ready
+from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError, listed
 from dsviz.grading import practice
 from dsviz.grading._program import program
 from dsviz.grading._recording import costs, guide_of, recorded
 from dsviz.grading._step_classes import Cells
-from dsviz.grading.lab import Case, Check, lab_named
+from dsviz.grading.lab import Case, Check, Property, lab_named
 from dsviz.grading.run import bounded, judged
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
 from dsviz.widgets.controls import Playground
 from dsviz.widgets.kit._check_result import CheckResult, Outcome
 from dsviz.widgets.kit._finish import Finish
@@ -86,10 +89,12 @@ class LabPictures:
             check, case = runs[situation]
             if not bounded(case.scenario, seed)[1]:
                 raise DsvizError(ENDLESS)
-            return replace(case.scenario, checks=check.properties)
+            checks = tuple(_with_seed(one, case.seed) for one in check.properties)
+            return replace(case.scenario, checks=checks)
 
         def numbers(situation: str) -> list[tuple[str, str]]:
-            found = costs(self._lab, runs[situation][1].scenario, seed)
+            case = runs[situation][1]
+            found = costs(self._lab, case.scenario, case.seed)
             return [(f"{label} in this run", value) for label, value in found.items()]
 
         try:
@@ -113,3 +118,16 @@ class LabPictures:
 
 def _notice(*sentences: str) -> CheckResult:
     return CheckResult(Outcome("unfinished", "There is nothing to show yet.", sentences))
+
+
+def _with_seed(check: Property, seed: int) -> Property:
+    """Return a property that sees the seed of its case, whichever seed the player runs with.
+
+    A case's workload is drawn from that seed, and some properties draw it again to compare.
+    """
+
+    @wraps(check, updated=())
+    def checked(trace: Trace) -> Verdict:
+        return check(replace(trace, seed=seed))
+
+    return checked

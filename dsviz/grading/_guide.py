@@ -10,6 +10,7 @@ from dsviz.errors import DsvizError, listed
 from dsviz.narration import Stop
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
 
 #: The version of the stepwise format, which a lab's notebook records in its metadata.
 VERSION = 2
@@ -32,12 +33,14 @@ class Demo:
 class Benchmark:
     """A run without faults, in which costs are counted for each `operation` of the clients.
 
-    `noun` is what the table calls one of them, if not by the operation's name.
+    `noun` is what the table calls one of them, if not by the operation's name. In a system without
+    clients, `latencies` returns the time in ms that each completed operation took.
     """
 
     scenario: Build
     operation: str
     noun: str = ""
+    latencies: Callable[[Trace], Sequence[float]] | None = None
 
 
 @dataclass(frozen=True)

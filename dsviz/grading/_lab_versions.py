@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from typing import Any
 
@@ -12,7 +12,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
 from dsviz.grading._guide import VERSION
 from dsviz.grading._old_messages import Table, in_old_words, translated, translating
-from dsviz.grading.lab import Case, Check, Classes, Hint, Lab, Property
+from dsviz.grading.lab import Case, Check, Classes, Hint, Lab, Property, Question
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
@@ -28,7 +28,9 @@ class Version1:
 
     `cells` maps each old class to its cell. `classes` and `rules` map today's finished classes and
     rule numbers to the old ones. `steps` are the checks of the old steps, which are put together
-    from today's situations.
+    from today's situations. `nodes` gives the old names of those nodes of the grader that no fault
+    names. `numbers` are the old questions, if today's are different. `spared` names the graded
+    situations that were added later, and would cost an old notebook points.
     """
 
     cells: Mapping[str, str]
@@ -36,6 +38,9 @@ class Version1:
     rules: Mapping[int, int]
     steps: Sequence[Check]
     messages: Table = ()
+    nodes: Mapping[str, str] = field(default_factory=dict)
+    numbers: Sequence[Question] = ()
+    spared: Sequence[str] = ()
 
     def applied_to(self, lab: Lab, given: str) -> Lab:
         """Return the lab as an old notebook knows it."""
@@ -45,6 +50,12 @@ class Version1:
             classes=self.cells,
             given=given,
             checks=tuple(map(self._check, checks)),
+            questions=tuple(
+                replace(one, items=tuple(self.numbers))
+                if self.numbers and one.cell == "numbers"
+                else one
+                for one in lab.questions
+            ),
             hints=tuple(map(self._hint, lab.hints)),
             rules={
                 name: replace(rule, number=self.rules[rule.number])
@@ -58,11 +69,13 @@ class Version1:
 
     def _check(self, check: Check) -> Check:
         check = with_classes_named(check, self.classes)
-        if not self.messages:
+        if not self.messages and not self.nodes and not self.spared:
             return check
 
         def cases(classes: Classes, seeds: Sequence[int]) -> Iterator[Case]:
             for case in check.cases(classes, seeds):
+                if case.name in self.spared:
+                    continue
                 attack = case.attack and partial(self._attack, case.attack)
                 yield replace(case, scenario=self._scenario(case.scenario), attack=attack)
 
@@ -77,11 +90,12 @@ class Version1:
         def is_ours(node: Any) -> bool:  # and does not translate yet
             return type(node).__name__ not in self.cells and "_booted" not in vars(type(node))
 
-        nodes: Mapping[str, Any] = scenario.nodes
-        changed = {
-            n: translating(self.messages, node) for n, node in nodes.items() if is_ours(node)
-        }
-        return replace(scenario, nodes={**nodes, **changed})
+        nodes: dict[str, Any] = {self.nodes.get(n, n): node for n, node in scenario.nodes.items()}
+        if self.messages:
+            nodes |= {
+                n: translating(self.messages, one) for n, one in nodes.items() if is_ours(one)
+            }
+        return replace(scenario, nodes=nodes)
 
     def _hint(self, hint: Hint) -> Hint:
         def tell(trace: Trace, verdict: Verdict) -> str | None:
@@ -127,12 +141,26 @@ def in_version(lab: Lab, version: Any) -> Lab:
 
 
 def for_classes(lab: Lab, names: Collection[str]) -> Lab:
-    """Return the version of a lab that these class names come from; today's if they do not tell."""
+    """Return the version of a lab that has these classes or questions; if in doubt, today's."""
     if lab._version1 is None:
         return lab
     old = lab._version1(lab)
-    theirs, ours = ({*one.classes, *class_names(one.given)} for one in (old, lab))
+    theirs, ours = (
+        {*one.classes, *class_names(one.given), *(q.name for q in _questions(one))}
+        for one in (old, lab)
+    )
     return old if len((theirs - ours) & {*names}) > len((ours - theirs) & {*names}) else lab
+
+
+def questions_of_all_versions(lab: Lab) -> list[Question]:
+    """Return today's questions, and then those that only an older notebook asks."""
+    today = _questions(lab)
+    old = _questions(lab._version1(lab)) if lab._version1 else []
+    return today + [one for one in old if one not in today]
+
+
+def _questions(lab: Lab) -> list[Question]:
+    return [question for group in lab.questions for question in group.items]
 
 
 def class_names(source: str) -> list[str]:

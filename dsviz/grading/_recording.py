@@ -40,14 +40,19 @@ def costs(lab: Lab, scenario: Scenario, seed: int = SEED) -> dict[str, str]:
 
 
 def _costs(trace: Trace, own: Collection[str], benchmark: Benchmark) -> dict[str, str]:
-    done = [op for op in trace.history() if op.f == benchmark.operation and op.status == "ok"]
+    if benchmark.latencies:
+        done = benchmark.latencies(trace)
+    else:
+        ops = (op for op in trace.history() if op.f == benchmark.operation and op.status == "ok")
+        done = [(op.return_ms or 0.0) - (op.call_ms or 0.0) for op in ops]
     messages = {row[5].id for row in trace.rows if row[2] in SENT and row[5].src in own}
     syncs = sum(row[2] == "synced" and row[3] in own for row in trace.rows)
     noun = benchmark.noun or benchmark.operation
     labels = (f"Messages sent per {noun}", f"Disk syncs per {noun}", f"Median {noun} latency")
     if not done:
-        return dict.fromkeys(labels, "none succeeded" if trace.history() else "no clients")
-    latency = median((op.return_ms or 0.0) - (op.call_ms or 0.0) for op in done)
+        tried = benchmark.latencies or trace.history()
+        return dict.fromkeys(labels, "none succeeded" if tried else "no clients")
+    latency = median(done)
     values = (f"{len(messages) / len(done):.1f}", f"{syncs / len(done):.1f}", f"{latency:,.0f} ms")
     return dict(zip(labels, values, strict=True))
 

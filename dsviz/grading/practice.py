@@ -102,6 +102,7 @@ def _lab(slug: str | None, work: tuple[Any, ...], cells: Sequence[Mapping[str, A
     classes = [item for item in work if isinstance(item, type)]
     known = {base.__name__ for cls in classes for base in cls.__mro__}
     known = known or {name for cell in cells or () for name in class_names(source_of(dict(cell)))}
+    known |= {key for item in work if isinstance(item, dict) for key in item}
     if slug is not None:
         return for_classes(lab_named(slug), known)
     names = {cls.__name__ for cls in classes}

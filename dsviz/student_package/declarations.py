@@ -15,6 +15,7 @@ from collections import Counter
 from collections.abc import Mapping
 
 from dsviz.errors import DsvizError, listed
+from dsviz.grading._lab_versions import questions_of_all_versions
 from dsviz.grading.lab import Lab
 from dsviz.student_package.sealing import FORMS, sealed
 
@@ -36,7 +37,7 @@ def sealed_sources(lab: Lab, sources: Mapping[str, str]) -> dict[str, str]:
     trees = {name: ast.parse(source) for name, source in sources.items()}
     calls = {name: found for name, tree in trees.items() if (found := _calls(tree))}
     declared = Counter(_name(lab, call) for found in calls.values() for call in found)
-    questions = [question for group in lab.questions for question in group.items]
+    questions = questions_of_all_versions(lab)
     asked = Counter(question.name for question in questions)
     replacements = {}
     for question in questions:

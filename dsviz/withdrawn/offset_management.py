@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from dsviz.check.verdict import Verdict
-from dsviz.concepts.offset_management.lab import SLOW, claims, effects
+from dsviz.concepts.offset_management.lab._cluster import SLOW
+from dsviz.concepts.offset_management.lab._properties import claims, effects
 from dsviz.trace import Trace
 
 

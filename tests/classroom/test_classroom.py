@@ -80,10 +80,10 @@ def test_students_are_named_by_folders_or_files_and_checkpoints_are_left_out(tmp
 def graded_class(tmp_path_factory):
     """A class of five, graded once: (its folder, where results are, the rows)."""
     root, out = tmp_path_factory.mktemp("class"), tmp_path_factory.mktemp("graded")
-    hand_in(root, "bob", without(notebook(SLUG, WRONG.cells), "coordinator"))
+    hand_in(root, "bob", without(notebook(SLUG, WRONG.cells), "retry"))
     hand_in(root, "cleo", notebook(SLUG, {}))
     hand_in(root, "dan", "{ this is not json")
-    hand_in(root, "=eve()", notebook(SLUG, {"replica": "class Replica(Node:"}))
+    hand_in(root, "=eve()", notebook(SLUG, {"store": "class MemoryReplica(Node:"}))
     (root / "stray").mkdir()
     (root / "stray" / "thesis.ipynb").write_text("{}")
     return root, out, grade_folder(notebooks(root), root, out, AtOnce())
@@ -93,7 +93,7 @@ def test_each_gets_a_sentence(graded_class):
     rows = rows_by_student(graded_class[2])
     assert rows["cleo"]["status"] == "marked"
     assert "is not implemented" in rows["cleo"]["checks"][0]["sentence"]
-    assert "no cell 'coordinator'" in rows["bob"]["checks"][0]["sentence"]
+    assert "no cell 'retry'" in rows["bob"]["checks"][0]["sentence"]
     assert rows["dan"]["points"] == 0
     assert rows["dan"]["max"] == 10
     assert "not JSON" in rows["dan"]["reason"]
@@ -118,7 +118,7 @@ def test_a_second_run_grades_only_what_changed(graded_class):
     again = AtOnce()
     assert grade_folder(notebooks(root), root, out, again) == rows
     assert again.done == []
-    hand_in(root, "cleo", notebook(SLUG, {"replica": "pass"}))
+    hand_in(root, "cleo", notebook(SLUG, {"store": "pass"}))
     grade_folder(notebooks(root), root, out, again)
     assert again.done == ["cleo"]
     hand_in(root, "cleo", notebook(SLUG, {}))
@@ -181,7 +181,7 @@ def test_a_folder_without_notebooks_is_said_so(tmp_path):
 @pytest.fixture
 def stubs(tmp_path):
     for number in range(5):
-        hand_in(tmp_path / "in", f"s{number}", notebook(SLUG, {"replica": f"x = {number}"}))
+        hand_in(tmp_path / "in", f"s{number}", notebook(SLUG, {"store": f"x = {number}"}))
     return tmp_path
 
 
@@ -278,9 +278,9 @@ def broken(kind):
     made = notebook(SLUG, WRONG.cells)
     cells = {cell["id"]: cell for cell in made["cells"]}
     if kind == "doubled":
-        made["cells"].append(dict(cells["replica"]))
+        made["cells"].append(dict(cells["store"]))
     elif kind == "missing":
-        made = without(made, "replica", "check-all", "choices")
+        made = without(made, "store", "check-all", "choices")
     elif kind == "no metadata":
         for cell in made["cells"]:
             cell["metadata"] = {}
@@ -310,13 +310,13 @@ def test_nbgrader_gets_every_graded_cell_once_whatever_was_handed_in(kind, maste
     assert sorted(graded_ids(made)) == sorted(graded_ids(master))
     by_id = {cell.id: cell for cell in made.cells}
     if kind in ("whole", "doubled", "no metadata", "nonsense"):
-        assert by_id["replica"].source == WRONG.cells["replica"]
-        assert by_id["replica"].metadata.nbgrader.solution
+        assert by_id["store"].source == WRONG.cells["store"]
+        assert by_id["store"].metadata.nbgrader.solution
     if kind in ("no json", "a list"):
         assert "is not a notebook" in made.cells[0].source
         assert str(tmp_path) not in made.cells[0].source
     if kind in ("missing", "empty", "no json"):
-        assert "not submitted" in by_id["replica"].source
+        assert "not submitted" in by_id["store"].source
 
 
 def test_a_course_is_made_once_and_its_secret_is_private(tmp_path):

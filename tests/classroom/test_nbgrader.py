@@ -41,7 +41,7 @@ def handed_in(course):
     doubled = json.loads(json.dumps(made))
     doubled["cells"] += [c for c in doubled["cells"] if c["id"] in ("choices", "check-all")]
     bare = json.loads(json.dumps(made))
-    bare["cells"] = [c for c in bare["cells"] if c["id"] in ("choices", "replica")]
+    bare["cells"] = [c for c in bare["cells"] if c["id"] in ("choices", "store")]
     for cell in bare["cells"]:
         cell["metadata"] = {}
     other = json.loads(json.dumps(made))

@@ -295,7 +295,7 @@ def on_python(version, cells):
 
 @pytest.mark.parametrize("code", ["future ?! syntax", "from itertools import later\n@later"])
 def test_code_for_a_newer_python_gets_no_grade_and_both_versions_are_named(code, graded, tmp_path):
-    cells = {"storage": f"{code}\n{SOLVED['storage']}"}
+    cells = {"append": f"{code}\n{SOLVED['append']}"}
     files = {f"in/ada/{NB}": on_python("3.99.1", cells), f"in/ben/{NB}": on_python("3.9.2", cells)}
     status, said = graded(files, "in")
     assert status == 1

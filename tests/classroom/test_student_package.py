@@ -107,7 +107,6 @@ def full():
     """The files of the full package that hold solutions and answers."""
     places = (
         "dsviz/*/*/cells.zip",
-        "dsviz/*/*/lab.py",
         "dsviz/*/*/lab/*.py",
         "solutions/*/*.ipynb",
     )
@@ -130,7 +129,8 @@ def solution_cells():
         known = lines_of("\n".join(handed_out.values()))
         for cell in LABS[slug].classes.values():
             found[slug, cell] = lines_of(solution.cells[cell]) - known
-    return {place: lines for place, lines in found.items() if lines}  # a step may be very short
+    # A step may be very short, or consist of a line that dozens of files have.
+    return {place: lines for place, lines in found.items() if lines - {"self.disk.sync()"}}
 
 
 def copies(texts):
@@ -147,18 +147,54 @@ def copies(texts):
 # These steps rebuild what their lessons show, before the labs go beyond them.
 REBUILT = {
     "01-immutability": ("snapshot", "cas", "retention"),
+    "02-checkpointing": ("rename", "sync", "wait"),
+    "06-load-balancing": ("choose", "respond", "trial"),
     "07-eventual-consistency": ("add", "remove"),
     "08-leader-follower-replication": ("wait",),
+    "09-event-sourcing": ("confirm",),
     "11-consensus": ("vote", "win", "remember", "repair", "restrict", "commit"),
+    "12-producer-acks": ("fetch", "retry"),
+    "16-consumer-groups": ("session",),
+    "18-write-ahead-log": ("corruption", "images"),
 }
-# Lesson 20 teaches the shard and the mover that its lab asks for.
+# The same lines are also in a lesson's model, or in the code that another lab gives.
+ELSEWHERE = {
+    ("02-checkpointing", "rename"): ("concepts/checkpointing/demos.py",),
+    ("02-checkpointing", "sync"): ("concepts/checkpointing/demos.py",),
+    ("03-failover", "open"): ("concepts/failover/nodes.py",),
+    ("09-event-sourcing", "confirm"): ("concepts/event_sourcing/nodes.py",),
+    ("14-topic-partitioning", "metadata"): ("notebooks/course/04-quorum.ipynb",),
+    ("16-consumer-groups", "persist"): (
+        "concepts/consumer_groups/nodes.py",
+        "concepts/consumer_groups/cluster.py",
+        "concepts/exactly_once/zombie_consumer.py",
+    ),
+    ("18-write-ahead-log", "group"): ("concepts/write_ahead_log/storage.py",),
+    ("20-database-sharding", "map"): ("concepts/database_sharding/nodes.py",),
+    ("20-database-sharding", "poll"): (
+        "concepts/checkpointing/cells.zip/given",
+        "concepts/checkpointing/cells-1.zip/given",
+        "notebooks/labs/02-checkpointing/02-checkpointing.ipynb",
+    ),
+    ("A-message-log", "fence"): ("notebooks/labs/12-producer-acks/12-producer-acks.ipynb",),
+    ("A-message-log", "read"): (
+        "concepts/producer_acks/cells.zip/given",
+        "notebooks/labs/12-producer-acks/12-producer-acks.ipynb",
+    ),
+    ("A-message-log", "truncate"): (
+        "notebooks/course/deep-dives/A-message-log/1-build-it.ipynb",
+        "notebooks/course/08-leader-follower-replication.ipynb",
+        "dives/message_log/truncation.py",
+    ),
+    ("C-ordering-service", "checkpoint"): ("concepts/cqrs/nodes.py",),
+}
 TAUGHT = {
     *(
         (slug, step, f"dsviz/notebooks/course/{slug}.ipynb")
         for slug, steps in REBUILT.items()
         for step in steps
     ),
-    ("20-database-sharding", "shard", "dsviz/concepts/database_sharding/nodes.py"),
+    *((*step, f"dsviz/{name}") for step, names in ELSEWHERE.items() for name in names),
 }
 
 

@@ -21,7 +21,7 @@ from dsviz.commands.grade import grade_folders
 from dsviz.errors import DsvizError
 
 SLUG = "04-quorum"
-WORK = json.dumps(notebook(SLUG, {"replica": "x = 1"}))
+WORK = json.dumps(notebook(SLUG, {"store": "x = 1"}))
 MOODLE = "_assignsubmission_file"
 
 
@@ -212,7 +212,7 @@ def test_a_mac_writes_names_in_utf8_without_saying_so(tmp_path):
 def test_one_notebook_can_be_graded_again_where_it_lies(tmp_path):
     put(tmp_path, {"ada.zip": zipped({f"{SLUG}.ipynb": WORK}), "b.ipynb": WORK.encode("utf-16")})
     for path in ("ada.zip/04-quorum.ipynb", "b.ipynb"):
-        assert submission_at(tmp_path / path).cells["replica"] == "x = 1"
+        assert submission_at(tmp_path / path).cells["store"] == "x = 1"
     with pytest.raises(DsvizError, match="does not exist"):
         submission_at(tmp_path / "nobody.ipynb")
 
@@ -230,7 +230,7 @@ def test_nbgrader_takes_a_notebook_of_any_name(tmp_path, name):
     by_names_of_labs(autograde)
     assert autograde.assignments == {str(folder): [str(folder / f"{SLUG}.ipynb")]}
     [found] = standing_for(folder / f"{SLUG}.ipynb")
-    assert submission_at(found).cells["replica"] == "x = 1"
+    assert submission_at(found).cells["store"] == "x = 1"
 
 
 def test_an_editors_mark_makes_no_other_secret(tmp_path):

@@ -3,13 +3,15 @@
 import dataclasses
 import json
 import re
+import zipfile
 
 import pytest
-from labtools import ROOT, independent_bugs
+from labtools import CONCEPTS, ROOT, independent_bugs
 from marked import blamed, result, solution
 
 from dsviz.classroom.feedback import page
 from dsviz.commands.grade import as_text
+from dsviz.grading._lab_versions import in_version
 from dsviz.grading.blame import Blame, in_this_process
 from dsviz.grading.feedback import Reporter
 from dsviz.grading.grade import grade
@@ -80,8 +82,8 @@ def test_a_helper_that_the_replacement_bypasses_is_named_with_its_caller():
     ("slug", "name", "expected"),
     [
         ("08-leader-follower-replication", "have_off_by_one", ["SemiSyncLeader"]),
-        ("06-load-balancing", "done_does_not_end_the_rest", ["Ejector"]),
-        ("17-exactly-once", "seen_is_not_restored", ["Log"]),
+        ("06-load-balancing", "done_does_not_end_the_rest", ["CoolingDown"]),
+        ("17-exactly-once", "seen_is_not_restored", ["DeduplicatingPartition"]),
     ],
 )
 def test_a_method_whose_replacement_tolerates_a_partners_fault_is_not_named(slug, name, expected):
@@ -92,7 +94,7 @@ def test_a_method_whose_replacement_tolerates_a_partners_fault_is_not_named(slug
     ("slug", "name", "method"),
     [
         ("07-eventual-consistency", "removal_is_not_counted", "RemovingCart.on_remove"),
-        ("03-failover", "late_log_shortens_the_list", "Server.on_log"),
+        ("03-failover", "late_log_shortens_the_list", "Server.update_log"),
         ("11-consensus", "timer_reset_on_any_request", "Voter.on_request_vote"),
     ],
 )
@@ -101,10 +103,10 @@ def test_an_isolated_method_is_named_alone(slug, name, method):
 
 
 def test_a_notebook_finds_the_cause_when_a_step_has_the_name_of_the_failed_check():
-    lab = lab_named("17-exactly-once")
-    bug = next(bug for bug in independent_bugs(lab.slug) if bug.name == "seen_is_not_restored")
-    expected = next(mark for mark in result(bug).marks if not mark.ok)
-    step, check = (check for check in lab.checks if check.name == expected.name)
+    lab = in_version(lab_named("17-exactly-once"), 1)
+    stored = zipfile.Path(CONCEPTS / lab.slug / "version1.zip", "answers.json").read_text("utf-8")
+    bug = Submission(lab, json.loads(stored)["bug/seen_is_not_restored"]["cells"])
+    step, check = (check for check in lab.checks if check.name == "readers see what counts")
     assert step.step
     assert not check.step
     mark = run_check(lab, check, executed(compiled(bug.code())), False)

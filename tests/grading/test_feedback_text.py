@@ -8,7 +8,7 @@ from marked import result
 
 from dsviz.check.verdict import Verdict
 from dsviz.classroom.feedback import page
-from dsviz.concepts.consumer_groups.lab import cases
+from dsviz.concepts.consumer_groups.lab import _situations as cases
 from dsviz.grading.feedback import Reporter
 from dsviz.grading.lab import Case, Check, Lab, Mark, Result, Rule, lab_named, table
 from dsviz.grading.properties import no_errors
@@ -114,7 +114,7 @@ def test_a_write_whose_sync_a_crash_interrupted_is_the_origin_and_the_first_even
     mark = first_failure("04-quorum", "known_version_is_not_synced")
     report = mark.report
     node, _, rest = report.origin.partition(" wrote ")
-    time = rest.partition(" at ")[2].partition(" (Replica.")[0]
+    time = rest.partition(" at ")[2].partition(" (AbdReplica.")[0]
     assert "but had not synced it when the power failed at" in report.origin
     assert report.events[0].startswith(f"{time}: {node} received")
     assert report.origin in " ".join(table([mark]).split())
@@ -128,7 +128,7 @@ def test_a_write_whose_sync_a_crash_interrupted_is_the_origin_and_the_first_even
             "03-failover",
             "trusts_the_lease",
             "The “append” that s1 sent to storage at 193 ms was delayed until 495 ms, when storage "
-            "(Storage.on_append) wrote “state” and synced its disk.",
+            "(FencedStorage.on_append) wrote “state” and synced its disk.",
         ),
         (
             "09-event-sourcing",
@@ -186,8 +186,9 @@ def test_a_join_that_starts_no_session_fails_a_visible_check():
 
 def test_a_member_that_an_old_session_removes_after_it_joins_gets_the_same_hint():
     lab, code = lab_named(GROUPS), answer(GROUPS, "join_starts_no_session").code()
-    cancels = 'self.cancel_timer("session", member=member)'
-    code["coordinator"] = code["coordinator"].replace(cancels, "pass")
+    cancels = 'self.cancel_timer("session", member=msg.src)'
+    assert cancels in code["given"]
+    code["given"] = code["given"].replace(cancels, "pass")
     case = cases.storm(executed(compiled(code)), 103)
     trace, verdict = judged(lab.checks[-1], case)
     assert verdict.check == "one owner"

@@ -10,18 +10,18 @@ from itertools import islice
 
 import nbformat
 import pytest
+import version1
 from labtools import ROOT, notebook, written
 
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import lab_named
 from dsviz.grading.practice import check
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import read_submission
 
 SLUG = "04-quorum"
-LAB = lab_named(SLUG)
-SOLVED = read_submission(ROOT / "solutions" / SLUG / f"{SLUG}.ipynb").cells
-UNSOLVED = read_submission(ROOT / "labs" / SLUG / f"{SLUG}.ipynb").cells
+LAB = version1.LAB
+SOLVED = version1.solution().cells
+UNSOLVED = version1.unsolved().cells
 
 
 def brief(one):
@@ -39,7 +39,7 @@ class Changed:
     """The solved lab, to be changed as somebody would."""
 
     def __init__(self):
-        self.made = notebook(SLUG, SOLVED)
+        self.made = version1.notebook(SOLVED)
 
     def at(self, name):
         return next(n for n, one in enumerate(self.made["cells"]) if one["id"] == name)
@@ -359,14 +359,14 @@ def test_the_given_code_runs_where_it_stands(above, below, tmp_path):
     solved = read_submission(ROOT / "solutions" / slug / f"{slug}.ipynb").cells
     uses = "\n    unused = defaultdict" if "import" in above else ""
     lab = Changed()
-    lab.made = notebook(slug, solved | {"view": solved["view"] + uses})
+    lab.made = notebook(slug, solved | {"request": solved["request"] + uses})
     lab.put(above, "given")
-    lab.put(below, "shop")
+    lab.put(below, "order")
     assert marked(written(tmp_path, lab.made)).points == 10
 
 
 def test_a_notebook_of_format_3_gets_every_point(tmp_path):
-    made = notebook(SLUG, SOLVED)
+    made = version1.notebook(SOLVED)
     del made["metadata"]["dsviz"]
     old = nbformat.v4.downgrade(nbformat.from_dict(copy.deepcopy(made)))
     path = tmp_path / "old.ipynb"

@@ -3,6 +3,7 @@
 import re
 import shutil
 import subprocess
+import tomllib
 from dataclasses import replace
 
 import pytest
@@ -40,9 +41,11 @@ def told(code: dict[str, str], check=STAYS) -> str:
 def test_an_answer_in_other_words_is_told_what_it_did_not_wait_for():
     [right] = answers("right", SLUG)
     cells = dict(right.cells)
-    waits = "self.asking.setdefault(msg.seq, []).append(msg)"
-    assert waits in cells["broker"]
-    cells["broker"] = cells["broker"].replace(waits, 'self.reply(msg, "stored", seq=msg.seq)')
+    waits = "self.asking.setdefault(msg.sequence, []).append(msg)"
+    assert waits in cells["commit"]
+    cells["commit"] = cells["commit"].replace(
+        waits, 'self.reply(msg, "stored", sequence=msg.sequence)'
+    )
     said = told(type(right)(right.path, {}, cells).code())
     assert "b1 received “produce” from p" in said
     assert "and sent “stored” to p" in said
@@ -116,7 +119,7 @@ def test_without_a_process_the_counterexample_is_told_alone(monkeypatch):
     monkeypatch.setattr(subprocess, "run", refuses)
     [wrong] = [one for one in answers("wrong", SLUG) if one.name.startswith("m1_")]
     said = told(wrong.code())
-    assert "had confirmed it. Rule 3 is broken. Whose fetches, from which epoch" in said
+    assert "had confirmed it. Rule 2 is broken. Whose fetches, from which epoch" in said
     explain._answer.cache_clear()
 
 
@@ -140,7 +143,7 @@ def test_changed_cells_are_noticed(tmp_path):
         shutil.copy(packed.place(lab.slug), tmp_path / lab.slug)
     assert stale(tmp_path) == []
     cells = packed.read(tmp_path / SLUG)
-    packed.write(tmp_path / SLUG, cells | {"broker": cells["broker"] + "\n"})
+    packed.write(tmp_path / SLUG, cells | {"commit": cells["commit"] + "\n"})
     assert stale(tmp_path) == [SLUG]
 
 
@@ -158,19 +161,22 @@ def test_a_change_of_lines_that_are_gone_names_the_answer(tmp_path):
     text = (CONCEPTS / SLUG / "wrong.toml").read_text(encoding="utf-8")
     folder = tmp_path / SLUG
     folder.mkdir()
-    (folder / "wrong.toml").write_text(text.replace("self.parked[msg.seq] = msg", "gone()"))
-    with pytest.raises(AssertionError, match="m1_acks_what_it_wrote: 0 places in 'broker'"):
+    (folder / "wrong.toml").write_text(text.replace("self.waiting.append((offset, msg))", "gone()"))
+    with pytest.raises(AssertionError, match="m1_acks_what_it_wrote: 0 places in 'commit'"):
         changes(folder / "wrong.toml")
 
 
 def test_a_changed_answer_has_all_cells():
     for answer in changes(CONCEPTS / SLUG / "wrong.toml"):
-        assert set(answer.cells) == {"broker", "controller", "producer", "numbers"}
+        assert set(answer.cells) == {*(step.id for step in LAB._guide.steps), "numbers"}
         assert answer.lab is LAB
 
 
 def test_both_forms_of_answers_are_found():
-    assert len(answers("wrong", "04-quorum")) == len([*(CONCEPTS / "04-quorum/wrong").iterdir()])
+    files = [*(CONCEPTS / "04-quorum/wrong").glob("*.py")]
+    listed = tomllib.loads((CONCEPTS / "04-quorum/wrong.toml").read_text(encoding="utf-8"))
+    assert files
+    assert len(answers("wrong", "04-quorum")) == len(files) + len(listed)
     assert all(read_answer(a.path).cells == a.cells for a in answers("right", SLUG))
 
 

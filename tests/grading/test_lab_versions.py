@@ -16,7 +16,7 @@ from dsviz.classroom.many import grade_folder, local, notebooks
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_versions import in_version, version_of
 from dsviz.grading._old_messages import Renamed, in_new_names
-from dsviz.grading.grade import grade
+from dsviz.grading.grade import grade, mark_questions
 from dsviz.grading.lab import all_labs, table
 from dsviz.grading.practice import check
 from dsviz.grading.source import compiled, executed
@@ -95,6 +95,19 @@ def test_the_version_is_recognized_without_metadata(lab):
         whole, bare = submitted(notebook, lab), submitted(stripped(notebook), lab)
         assert version_of(whole.lab) == version_of(bare.lab) == version
         assert bare.code() == whole.code()
+
+
+def test_each_version_is_asked_its_own_questions(capsys):
+    old = {"seconds between checkpoints": 120, "seconds to catch up": 24}
+    new = {"average delay": 53, "longest interval": 100}
+    for answers in (old, new):
+        check(answers, lab="02-checkpointing")
+        assert "All answers are correct" in capsys.readouterr().out
+    lab = LABS["02-checkpointing"]
+    notebook = todays(lab)
+    (cell,) = (cell for cell in notebook["cells"] if cell["id"] == "numbers")
+    cell["source"] = f"NUMBERS = {old}"
+    assert mark_questions(lab, lab.questions[0], submitted(notebook, lab)).points == 0
 
 
 def test_a_class_can_hand_in_both_versions(tmp_path):

@@ -1,15 +1,18 @@
 """A step's check does not hold while a question of that step is open; the solution passes it."""
 
+import json
 import re
+import zipfile
 
 import pytest
-from labtools import ROOT, answers
+from labtools import CONCEPTS, ROOT, answers
 
 from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.concepts.write_ahead_log import runs as log_runs
+from dsviz.grading.lab import lab_named
 from dsviz.grading.practice import check
 from dsviz.grading.source import compiled, executed
-from dsviz.grading.submission import read_submission
+from dsviz.grading.submission import read_submission, submitted
 
 # The wrong answers to what a step asks, and the classes that are written by then.
 OPEN = {
@@ -20,30 +23,11 @@ OPEN = {
         "quorum_is_two",
         "version_used_twice",
     ],
-    ("12-producer-acks", "broker", "Broker"): [
-        "m1_acks_what_it_wrote",
-        "m3_readers_see_all",
-        "two_of_three_are_enough",
-        "writes_a_retry_again",
-    ],
-    ("12-producer-acks", "look", "Broker"): ["m2_shrinks_by_itself"],
-    ("12-producer-acks", "controller", "Broker Controller"): [
-        "m4_trusts_who_comes_back",
-        "m6_counts_old_questions",
-        "only_the_list_may_lead",
-        "says_it_before_it_is_durable",
-        "takes_any_list",
-    ],
-    ("12-producer-acks", "producer", "Broker Controller Producer"): [
-        "m5_no_answer_is_no",
-        "never_says_no",
-        "one_refusal_is_final",
-    ],
-    ("16-consumer-groups", "coordinator", "GroupCoordinator"): [
+    ("16-consumer-groups", "fence", "FencingCoordinator"): ["any_member_may_commit"],
+    ("16-consumer-groups", "resend", "RetryingCoordinator"): ["counts_old_confirmations"],
+    ("16-consumer-groups", "persist", "Coordinator"): [
         "announces_before_it_is_durable",
         "answers_before_it_is_durable",
-        "any_member_may_commit",
-        "counts_old_confirmations",
         "m2_generation_in_memory",
     ],
     ("18-write-ahead-log", "log", "Journal"): [
@@ -67,7 +51,25 @@ OPEN = {
 }
 
 
+def version1(slug, name):
+    """Return a file from a lab's archive, or None if the steps above are those of today."""
+    archive = CONCEPTS / slug / "version1.zip"
+    if slug == "16-consumer-groups" or not archive.exists():
+        return None
+    return json.loads(zipfile.Path(archive, name).read_text("utf-8"))
+
+
+def wrong(slug, name):
+    if old := version1(slug, "answers.json"):
+        given = {cell: code for cell, code in solution(slug).items() if cell == "given"}
+        return given | old[f"wrong/{name}"]["cells"]
+    [answer] = [one for one in answers("wrong", slug) if one.name == name]
+    return answer.code()
+
+
 def solution(slug):
+    if old := version1(slug, "solution.ipynb"):
+        return submitted(old, lab_named(slug)).code()
     return read_submission(ROOT / "solutions" / slug / f"{slug}.ipynb").code()
 
 
@@ -86,8 +88,7 @@ def said(cells, slug, step, names, capsys):
 )
 def test_a_step_does_not_hold_while_its_question_is_open(about, name, capsys):
     slug, step, names = about
-    [answer] = [one for one in answers("wrong", slug) if one.name == name]
-    cells = answer.code() | ({"journal": JOURNAL} if names == "Journal" else {})
+    cells = wrong(slug, name) | ({"journal": JOURNAL} if names == "Journal" else {})
     assert re.search(r"  Faults \(seed \d+, ", said(cells, slug, step, names, capsys))
 
 
@@ -99,8 +100,9 @@ def test_the_solution_passes_each_of_them(about, capsys):
 
 
 def test_who_has_not_yet_written_step_4_passes_step_3(capsys):
-    [answer] = [one for one in answers("wrong", "04-quorum") if one.name == "never_asks_again"]
-    text = said(answer.code(), "04-quorum", "read", "Replica Coordinator", capsys)
+    text = said(
+        wrong("04-quorum", "never_asks_again"), "04-quorum", "read", "Replica Coordinator", capsys
+    )
     assert text.count("Passed ") == 2
 
 
@@ -123,8 +125,8 @@ def test_the_hint_fits_the_error(capsys):
 
 
 def test_a_torn_page_is_not_answered_with_the_numbers_of_pages(capsys):
-    [answer] = [one for one in answers("wrong", "18-write-ahead-log") if one.name == "no_images"]
-    text = said(answer.code(), "18-write-ahead-log", "checkpoint", "Wal BankDb", capsys)
+    cells = wrong("18-write-ahead-log", "no_images")
+    text = said(cells, "18-write-ahead-log", "checkpoint", "Wal BankDb", capsys)
     assert "A torn page is partly old and partly new" in " ".join(text.split())
 
 

@@ -3,7 +3,8 @@
 import re
 
 import pytest
-from labtools import ROOT, answers
+from labtools import ROOT
+from version1 import answers, solution, unsolved
 
 from dsviz.check.random_search.shrink import shrink
 from dsviz.grading.grade import mark_answers
@@ -20,14 +21,6 @@ STEPS = ("replica", "write", "read", "resend")
 def classes_of(cells: dict[str, str]) -> tuple:
     namespace = executed(compiled(cells))
     return namespace["Replica"], namespace["Coordinator"]
-
-
-def solution():
-    return read_submission(ROOT / "solutions" / SLUG / f"{SLUG}.ipynb")
-
-
-def unsolved():
-    return read_submission(ROOT / "labs" / SLUG / f"{SLUG}.ipynb")
 
 
 def played(*work, **named):
@@ -58,9 +51,9 @@ def test_the_line_that_raised_ends_where_the_error_begins(capsys):
 def test_of_several_parts_to_write_the_first_is_named_and_its_class(capsys):
     slug = "E-sharded-store"
     blank = read_submission(ROOT / "labs" / slug / f"{slug}.ipynb")
-    shard = executed(compiled(blank.code()))["Shard"]  # inherits from Store, which comes before it
-    played(shard, lab=slug, step="shard")
-    assert "on_add of Store is not implemented" in capsys.readouterr().out
+    shard = executed(compiled(blank.code()))["ShardReplica"]  # inherits from the earlier steps
+    played(shard, lab=slug, step="learner")
+    assert "on_add of CounterReplica is not implemented" in capsys.readouterr().out
 
 
 def test_the_solution_passes_and_nothing_plays(capsys):
@@ -90,7 +83,7 @@ def test_the_lab_is_known_by_its_classes(capsys):
     assert "Not yet: on_start of" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("answer", answers("wrong", SLUG), ids=lambda answer: answer.name)
+@pytest.mark.parametrize("answer", answers("wrong"), ids=lambda answer: answer.name)
 def test_a_wrong_answer_plays_its_own_counterexample(answer, capsys):
     (shown,) = played(*classes_of(answer.code()), lab=SLUG)
     scenario, seed, title, at = shown
@@ -154,7 +147,7 @@ def test_an_unknown_step_names_the_steps(capsys):
 
 
 def test_the_text_is_the_same_every_time(capsys):
-    wrong = answers("wrong", SLUG)[0]
+    wrong = answers("wrong")[0]
     texts = []
     for _ in range(2):
         played(*classes_of(wrong.code()), lab=SLUG)

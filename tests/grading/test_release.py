@@ -169,7 +169,7 @@ def test_an_unclosed_solution_is_refused(tmp_path):
     folder = tmp_path / "solutions" / "04-quorum"
     folder.mkdir(parents=True)
     made = nbformat.read(SOLUTIONS / "04-quorum" / "04-quorum.ipynb", as_version=4)
-    cell = next(cell for cell in made.cells if cell.id == "replica")
+    cell = next(cell for cell in made.cells if cell.id == "store")
     cell.source = cell.source.replace("### END SOLUTION", "")
     nbformat.write(made, folder / "04-quorum.ipynb")
     with pytest.raises(DsvizError, match="nbgrader rejected solutions/04-quorum"):

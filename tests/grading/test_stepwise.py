@@ -31,6 +31,17 @@ def master(slug):
     return nbformat.read(ROOT / "solutions" / slug / f"{slug}.ipynb", as_version=4)
 
 
+def events(case):
+    """Return the events of a run, without the class and line in which a node panicked."""
+    trace = case.scenario.run(case.seed)
+    if not any(row[2] == "crash" and row[5] for row in trace.rows):
+        return trace.digest()
+    return [
+        (*row[:5], row[5].splitlines()[-1]) if row[2] == "crash" and row[5] else row
+        for row in trace.rows
+    ]
+
+
 def passes(lab, step, code):
     classes, runs = executed(compiled(code)), Runs()
     checks = [check for check in lab.checks if check.step == step]
@@ -94,6 +105,14 @@ def test_the_opening_run_has_all_its_stops_and_needs_no_solution(lab, monkeypatc
 
 
 @every_lab
+def test_the_playground_finds_no_fault_in_the_reference(lab):
+    classes = executed(compiled(reference(lab)))
+    pictures = LabPictures(lab.slug, lambda: None)
+    player = pictures.playground(*(classes[name] for name in lab._guide.finished)).player
+    assert "violated" not in {verdict.status for verdict in player.scenario.judge(player.trace)}
+
+
+@every_lab
 def test_the_joined_program_behaves_like_the_steps(lab):
     code = reference(lab)
     joined = program(lab._guide, code)
@@ -103,7 +122,7 @@ def test_the_joined_program_behaves_like_the_steps(lab):
     for check in (check for check in lab.checks if check.points and check.visible):
         runs = ([*lab.cases(check, classes, False)][:3] for classes in (apart, together))
         for one, other in zip(*runs, strict=True):
-            assert one.scenario.run(one.seed).digest() == other.scenario.run(other.seed).digest()
+            assert events(one) == events(other)
 
 
 @every_lab

@@ -4,22 +4,22 @@ import json
 import os
 
 import pytest
-from labtools import ROOT, notebook, written
+import version1
+from labtools import written
 
 from dsviz.commands.grade import grade_file
 from dsviz.errors import DsvizError
 from dsviz.grading.grade import mark, mark_questions
-from dsviz.grading.lab import lab_named
 from dsviz.grading.submission import literal, read_submission
 
-LAB = lab_named("04-quorum")
+LAB = version1.LAB
 SLUG = "04-quorum"
 LIVE = next(check for check in LAB.checks if check.name.startswith("answers"))
-SOLVED = read_submission(ROOT / "solutions" / SLUG / f"{SLUG}.ipynb").cells
+SOLVED = version1.solution().cells
 
 
 def solved() -> dict:
-    return notebook(SLUG, SOLVED)
+    return version1.notebook(SOLVED)
 
 
 def cell(made: dict, name: str) -> dict:

@@ -4,11 +4,11 @@ from collections import Counter
 from itertools import islice
 
 import pytest
+import version1
 from judge_support import LAB, SOLUTION
-from labtools import answers
 
-from dsviz.concepts.quorum.lab import cases
-from dsviz.concepts.quorum.lab import random as drawn
+from dsviz.concepts.quorum.lab import _directed as cases
+from dsviz.concepts.quorum.lab import _random as drawn
 from dsviz.errors import DsvizError
 from dsviz.grading.run import Runs, bounded
 from dsviz.grading.sandbox import lockstep
@@ -33,7 +33,7 @@ from dsviz.sim.scenario import Scenario
 
 SOME = {
     answer.name: answer.code()
-    for answer in (*answers("wrong", "04-quorum"), *answers("right", "04-quorum"))
+    for answer in (*version1.answers("wrong"), *version1.answers("right"))
     if answer.name[:2] in ("m1", "m3", "m6", "on", "fo")
 } | {"solution": SOLUTION}
 

@@ -52,7 +52,7 @@ export class Result {
     if (unsure && (player.looking || ended)) return [icon("question"), h("b", {}, `Undecided: ${titleOf(unsure)}. `), unsure.sentence];
     if (player.looking && run.verdicts.every(({ status }) => status === "ok")) return this.comparison();
     const holding = run.verdicts.filter((verdict) => verdict.status === "ok" || coming.includes(verdict)).map(titleOf);
-    return holding.length ? [icon("check"), `${ended ? "Passed" : "Holding so far"}: ${holding.join(" · ")}`] : [];
+    return holding.length ? [icon("check"), `${ended ? "Passed" : "Holding so far"}: ${[...new Set(holding)].join(" · ")}`] : [];
   }
 
   goToFailure(verdict) {

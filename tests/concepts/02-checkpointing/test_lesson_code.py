@@ -123,7 +123,7 @@ def test_the_lab_shows_what_was_announced():
     class Announcer(Node):
         def on_start(self):
             self.send("sink", "barrier", n=1, sums={})
-            self.send("keeper", "saved", n=1)
+            self.send("coord", "saved", n=1)
 
     scenario = lab.cluster({"Operator": Announcer}, 1, 0)
     assert at_stops(scenario, [(50,)], "Announced checkpoints") == [[["barrier 1"], ["saved 1"]]]

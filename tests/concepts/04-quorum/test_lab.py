@@ -1,14 +1,12 @@
-"""Lab 04: its questions and its steps. All that holds for every lab is in test_labs.py."""
+"""Lab 04: its questions, and the steps of version 1. The rest is in tests/grading."""
 
 import pytest
-from labtools import answers
+from version1 import LAB, answers
 
 from dsviz import Node
-from dsviz.grading.lab import lab_named
 from dsviz.grading.run import run_check
 
-LAB = lab_named("04-quorum")
-ANSWERS = {answer.name: answer for kind in ("right", "wrong") for answer in answers(kind, LAB.slug)}
+ANSWERS = {answer.name: answer for kind in ("right", "wrong") for answer in answers(kind)}
 
 
 @pytest.mark.parametrize(

@@ -1,11 +1,9 @@
 """Lab 14: the counterexample of a failed check shows the partitions' records."""
 
-import dataclasses
 import json
 import zipfile
 
-from labtools import ROOT, answers, notebook, written
-from marked import result, submitted
+from labtools import ROOT, answers, written
 
 from dsviz import check
 from dsviz.concepts.topic_partitioning.lab import cluster, keys_in_order
@@ -37,10 +35,12 @@ def test_a_notebook_with_the_released_given_cell_gets_the_same_marks(tmp_path):
     sources = ("".join(cell["source"]) for cell in released["cells"])
     [given] = [source for source in sources if "class Reader(Node)" in source]
     assert "data_views" not in given
-    saved = read_submission(written(tmp_path, notebook(SLUG, {**WRONG.cells, "given": given})))
-    marks = grade(dataclasses.replace(saved, lab=submitted(WRONG).lab)).marks
-    expected = result(WRONG).marks
-    assert [(m.points, m.sentence) for m in marks] == [(m.points, m.sentence) for m in expected]
+    frozen = zipfile.Path(ROOT / "tests" / "concepts" / SLUG / "version1.zip")
+    old = json.loads((frozen / "answers.json").read_text("utf-8"))[f"wrong/{WRONG.name}"]
+    for cell in released["cells"]:
+        cell["source"] = old["cells"].get(cell["id"], cell["source"])
+    marks = grade(read_submission(written(tmp_path, released))).marks
+    assert [mark.points - mark.adjusted for mark in marks] == old["points"]
 
 
 def cells(track):

@@ -9,10 +9,10 @@ import pytest
 from labtools import ROOT, answers
 
 from dsviz import laws
-from dsviz.concepts.consumer_groups.lab import cases
-from dsviz.concepts.consumer_groups.lab.nodes import HEARTBEAT, SESSION
-from dsviz.concepts.consumer_groups.lab.properties import ALL
-from dsviz.concepts.consumer_groups.lab.story import acts
+from dsviz.concepts.consumer_groups.lab import _situations as cases
+from dsviz.concepts.consumer_groups.lab._cluster import HEARTBEAT, SESSION
+from dsviz.concepts.consumer_groups.lab._history import acts
+from dsviz.concepts.consumer_groups.lab._properties import ALL
 from dsviz.grading.lab import lab_named
 from dsviz.grading.run import bounded, judged, run_check
 from dsviz.grading.source import compiled, executed
@@ -129,19 +129,17 @@ def tables_solution():
 def test_a_message_without_its_fields_is_named(fields):
     code = tables_solution()
     body = ", ".join(f"{name}={value!r}" for name, value in fields.items())
-    code["coordinator"] = code["coordinator"].replace(
-        "generation=self.generation, offsets=begin", body
-    )
+    code["join"] = code["join"].replace("generation=self.generation, offsets=begin", body)
     check = next(check for check in LAB.checks if check.name == "one owner in each generation")
     given = run_check(LAB, check, executed(compiled(code)), hidden=False)
     assert "a message 'assign' that coord sent to c1" in given.sentence
-    assert "Compare it with the table of messages." in given.sentence
+    assert "Compare it with the fields that the lab lists for this message." in given.sentence
 
 
 def test_a_coordinator_that_gives_nothing_gets_nothing():
     """Nobody is robbed where nobody owns anything: every check asks that partitions go on."""
     code = tables_solution()
-    code["coordinator"] = code["coordinator"].replace("        self.deal()\n", "", 1)
+    code["join"] = code["join"].replace("        self.deal()\n", "", 1)
     classes = executed(compiled(code))
     lab = dataclasses.replace(LAB, hints=(), hidden_seeds=(1,), visible_seeds=(1,))
     for check in lab.checks:
@@ -149,22 +147,27 @@ def test_a_coordinator_that_gives_nothing_gets_nothing():
             assert not run_check(lab, check, classes, hidden=True).ok, check.name
 
 
-OFF = "            self.buffer = self.off = [1]\n"
+STOPS = """            super().on_revoke(msg)
+            self.buffer = self.off = [(0, 0)]
+
+    def on_timer_work(self):
+        if not self.__dict__.get("off"):
+            super().on_timer_work()
+"""
 ON = "            self.buffer = self.off = []\n"
 MORE = {
     "Committed offsets must survive a restart of the coordinator": (
-        "coordinator",
-        ('read("group", default=(0, {}))', 'read("group", default=0), {}'),
-        ('write("group", (self.generation, self.offsets))', 'write("group", self.generation)'),
+        "persist",
+        ('self.disk.read("offsets", default={})', "{}"),
+        ('write("offsets", self.offsets)', 'write("generation", self.generation)'),
     ),
     "A revoke request from an older generation is out of date, and should be ignored": (
-        "member",
+        "outdated",
         ("        if msg.generation == self.generation:", "        if msg.generation >= 1:"),
     ),
     "The member must keep processing the others": (
-        "member",
-        ("            self.drop()\n            self.send", OFF + "            self.send"),
-        ("if not self.buffer:", "if not self.buffer or self.__dict__.get('off'):"),
+        "outdated",
+        ("            super().on_revoke(msg)\n", STOPS),
         ("            self.generation = msg", ON + "            self.generation = msg"),
     ),
 }

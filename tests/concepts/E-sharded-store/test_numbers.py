@@ -6,7 +6,7 @@ import pytest
 from marked import solution
 
 from dsviz.dives.sharded_store import lab
-from dsviz.dives.sharded_store.lab import promises, world
+from dsviz.dives.sharded_store.lab import _cluster, _properties
 from dsviz.grading.lab import lab_named
 from dsviz.grading.source import compiled, executed
 from dsviz.sim.faults import PowerLoss
@@ -23,7 +23,7 @@ def waited(trace, leader, since=0.0):
     """Return how many ms a write takes from its arrival at this leader to the answer."""
     came = {row.data.id: row.time for row in trace.select("deliver", kind="add", since=since)}
     told = [row for row in trace.select("deliver", kind="ok") if row.data.src == leader]
-    away = {client: world.distance(leader, client) for client in ("app", "web")}
+    away = {client: _cluster.distance(leader, client) for client in ("app", "web")}
     return [
         row.time - away[row.data.dst] - came[row.data.re] for row in told if row.data.re in came
     ]
@@ -32,18 +32,20 @@ def waited(trace, leader, since=0.0):
 def test_a_write_led_from_a_takes_85_ms_and_65_from_b(classes):
     calm = replace(lab.STAYS.case(classes, "calm", 1).scenario, sync_ms=DISK_MS).run(1)
     assert set(map(round, waited(calm, "a1"))) == {85}
-    longer = replace(world.cluster("Shard", False, classes, 1, over=4000), sync_ms=DISK_MS)
+    longer = replace(
+        _cluster.cluster("ShardReplica", False, classes, 1, over=4000), sync_ms=DISK_MS
+    )
     gone = longer.run(1, [PowerLoss(("a1", "a2"), 1000)])
     assert set(map(round, waited(gone, "b1", since=4000))) == {65}
 
 
 def test_who_is_told_no_number_is_told_nothing_right(classes):
-    class Silent(classes["Store"]):
+    class Silent(classes["ShardReplica"]):
         def apply(self, request):
             super().apply(request)
 
-    trace = lab.STORES.case({"Store": Silent}, "calm", 1).scenario.run(1)
-    verdict = promises.counts_are_right(trace)
+    trace = lab.STAYS.case({"ShardReplica": Silent}, "calm", 1).scenario.run(1)
+    verdict = _properties.counts_are_right(trace)
     assert verdict.status == "violated"
     assert "was told None at" in verdict.sentence
 
@@ -51,7 +53,7 @@ def test_who_is_told_no_number_is_told_nothing_right(classes):
 def test_a_region_and_one_server_more_stop_9_of_27_shards_on_average(classes):
     regions = {name: [f"{name}{n}" for n in (1, 2, 3)] for name in "abc"}
     placed = classes["Placement"]().place(27, regions)
-    assert promises.misplaced(27, regions, placed) == ""
+    assert _properties.misplaced(27, regions, placed) == ""
     for region, gone in regions.items():
         others = [one for name in regions if name != region for one in regions[name]]
         stopped = [sum(len({*copies} - {*gone, more}) < 3 for copies in placed) for more in others]
@@ -70,4 +72,4 @@ def test_a_region_and_one_server_more_stop_9_of_27_shards_on_average(classes):
 )
 def test_a_wrong_place_is_named(copies, problem):
     regions = {name: [f"{name}{n}" for n in (1, 2, 3)] for name in "abc"}
-    assert problem in promises.misplaced(1, regions, [copies])
+    assert problem in _properties.misplaced(1, regions, [copies])

@@ -17,12 +17,13 @@ import time
 from pathlib import Path
 
 import pytest
-from labtools import ROOT, notebook, written
+import version1
+from labtools import ROOT, written
 
 from dsviz.classroom.many import grade_folder, notebooks
 from dsviz.classroom.work import Task, graded
 from dsviz.grading.grade import grade, mark
-from dsviz.grading.lab import all_labs, lab_named
+from dsviz.grading.lab import all_labs
 from dsviz.grading.run import Stopped, bounded
 from dsviz.grading.sandbox import system_calls as calls
 from dsviz.grading.sandbox.judge import Host
@@ -30,7 +31,7 @@ from dsviz.grading.submission import Submission, parsed, read_submission
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
 
-LAB = lab_named("04-quorum")
+LAB = version1.LAB
 FILES = sorted((ROOT / "tests" / "hostile").glob("*.py"))
 FIRST = next(check for check in LAB.checks if check.points)
 SECRET = "SECRET-of-the-course-0123456789"
@@ -215,7 +216,7 @@ def test_after_some_of_them_the_next_submission_gets_its_due(sandbox, canary):
     for name in ("patches_builtins", "kills_parent", "forges_answers", "memory_at_once"):
         path = ROOT / "tests" / "hostile" / f"{name}.py"
         told(lambda path=path: mark(Submission(LAB, cells_of(path, canary)), FIRST))
-    solution = read_submission(ROOT / "solutions/04-quorum/04-quorum.ipynb")
+    solution = version1.solution()
     given = mark(solution, FIRST)
     assert given.ok, given.sentence
 
@@ -432,7 +433,7 @@ def cell(made, name):
 
 
 def test_hostile_notebooks_get_what_they_deserve(tmp_path):
-    made = notebook(LAB.slug, {})
+    made = version1.notebook({})
     cell(made, "replica")["source"] = {"a": 5}
     cell(made, "coordinator")["metadata"] = "none"
     cell(made, "choices")["source"] = ["CHOICES = __import__('os').system('true')"]
@@ -449,7 +450,7 @@ def test_hostile_notebooks_get_what_they_deserve(tmp_path):
 
 
 def test_marks_in_the_notebook_are_not_believed(tmp_path):
-    made = notebook(LAB.slug, {})
+    made = version1.notebook({})
     made["metadata"] |= {"points": 10, "dsviz": {"lab": LAB.slug, "points": 10}}
     for item in made["cells"]:
         item["metadata"] = {**item["metadata"], "points": 10, "tags": ["skip-execution"]}

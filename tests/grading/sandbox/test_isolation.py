@@ -9,7 +9,7 @@ import pytest
 from judge_support import LAB, SOLUTION, run
 from labtools import ROOT
 
-from dsviz.concepts.quorum.lab import cases
+from dsviz.concepts.quorum.lab import _directed as cases
 from dsviz.grading.run import Stopped, bounded
 from dsviz.grading.sandbox import nursery
 from dsviz.grading.sandbox.judge import Host, NotLoadedError

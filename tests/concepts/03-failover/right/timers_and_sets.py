@@ -1,7 +1,7 @@
 # about: A right answer built in another way: timers say when a vote is over, and each round of questions is counted by itself.
 
-# %% storage
-class Storage(Disk):
+# %% append
+class AppendingStorage(StorageBase):
     """Answers both questions in one place."""
 
     def on_open(self, msg):
@@ -12,7 +12,7 @@ class Storage(Disk):
 
     def answer(self, msg, values):
         if self.epoch > msg.epoch:
-            return self.reply(msg, "outdated", epoch=self.epoch)
+            return self.reply(msg, "fenced", epoch=self.epoch)
         new = tuple(value for value in values if value not in self.log)
         if new or msg.epoch > self.epoch:
             self.epoch, self.log = msg.epoch, self.log + new
@@ -20,21 +20,71 @@ class Storage(Disk):
         self.reply(msg, "log", epoch=self.epoch, log=self.log)
 
 
-# %% server
-class Server(Candidate):
+# %% fence
+class FencedStorage(AppendingStorage):
+    pass
+
+
+# %% open
+class Storage(FencedStorage):
+    pass
+
+
+# %% vote
+class VotingMonitor(MonitorBase):
+    """A timer brings the vote back."""
+
+    def on_start(self):
+        super().on_start()
+        first = self.epoch == 0
+        self.lent = not first
+        self.set_timer("over", LEASE)
+
+    def on_timer_over(self):
+        self.lent = False
+
+    def on_request_vote(self, msg):
+        if msg.epoch > self.epoch and not self.lent:
+            self.epoch, self.holder = msg.epoch, msg.src
+            self.save()
+        if (msg.epoch, msg.src) != (self.epoch, self.holder):
+            return self.reply(msg, "refused", epoch=self.epoch)
+        self.lent = True
+        self.set_timer("over", LEASE)
+        self.reply(msg, "vote", epoch=msg.epoch, sent=msg.sent)
+
+
+# %% expire
+class ExpiringMonitor(VotingMonitor):
+    pass
+
+
+# %% restart
+class Monitor(ExpiringMonitor):
+    pass
+
+
+# %% lease
+class LeasedServer(ServerBase):
     """Counts the answers to each round of questions."""
 
-    def on_yes(self, msg):
+    def on_vote(self, msg):
         if msg.epoch == self.epoch:
             self.votes.setdefault(msg.sent, set()).add(msg.src)
             if len(self.votes[msg.sent]) == 2:
-                self.until = max(self.until, msg.sent + LEASE)
+                self.lease_until = max(self.lease_until, msg.sent + LEASE)
                 if self.log is None:
                     self.send("storage", "open", epoch=self.epoch)
 
+    def on_read(self, msg):
+        self.reply(msg, "ok" if self.is_leader else "fail", value=self.log)
+
+
+# %% write
+class WritingServer(LeasedServer):
     def on_write(self, msg):
-        if not self.leads:
-            return self.reply(msg, "no")
+        if not self.is_leader:
+            return self.reply(msg, "fail")
         self.waiting.setdefault(msg.value, []).append(msg)
         self.send("storage", "append", epoch=self.epoch, value=msg.value)
 
@@ -45,30 +95,15 @@ class Server(Candidate):
             for request in self.waiting.pop(value):
                 self.reply(request, "ok")
 
-    def on_read(self, msg):
-        self.reply(msg, "ok" if self.leads else "no", value=self.log)
+
+# %% late-votes
+class EpochServer(WritingServer):
+    pass
 
 
-# %% monitor
-class Monitor(Voter):
-    """A timer brings the vote back."""
-
-    def begin(self, first):
-        self.lent = not first
-        self.set_timer("over", LEASE)
-
-    def on_timer_over(self):
-        self.lent = False
-
-    def on_ask(self, msg):
-        if msg.epoch > self.epoch and not self.lent:
-            self.epoch, self.holder = msg.epoch, msg.src
-            self.save()
-        if (msg.epoch, msg.src) != (self.epoch, self.holder):
-            return self.reply(msg, "no", epoch=self.epoch)
-        self.lent = True
-        self.set_timer("over", LEASE)
-        self.reply(msg, "yes", epoch=msg.epoch, sent=msg.sent)
+# %% late-logs
+class Server(EpochServer):
+    pass
 
 
 # %% numbers

@@ -1,6 +1,6 @@
 # design: Two phases for every operation, with versions (counter, coordinator, id of the request).
-# %% replica
-class Replica(Node):
+# %% store
+class MemoryReplica(Node):
     shows = ("values",)
 
     def on_start(self):
@@ -14,20 +14,20 @@ class Replica(Node):
     def newest(self, key):
         return self.data.get(key, ((0, "", ""), None))
 
-    def on_query(self, msg):
+    def on_fetch(self, msg):
         version, value = self.newest(msg.key)
-        self.reply(msg, "found", op=msg.op, version=version, value=value)
+        self.reply(msg, "value", op=msg.op, version=version, value=value)
 
     def on_store(self, msg):
         if msg.version > self.newest(msg.key)[0]:
             self.data[msg.key] = (msg.version, msg.value)
             self.disk.write("data", self.data)
-        self.disk.sync()
+            self.disk.sync()
         self.reply(msg, "stored", op=msg.op)
 
 
-# %% coordinator
-class Coordinator(Node):
+# %% fetch
+class Reader(Node):
     replicas = ()
     shows = ("waiting",)
 
@@ -54,13 +54,13 @@ class Coordinator(Node):
         key = state["request"].key
         missing = [name for name in self.replicas if name not in state["answers"]]
         if state["phase"] == 1:
-            self.broadcast(missing, "query", op=op, key=key)
+            self.broadcast(missing, "fetch", op=op, key=key)
         else:
             version, value = state["chosen"]
             self.broadcast(missing, "store", op=op, key=key, version=version, value=value)
         self.set_timer("resend", 50, op=op)
 
-    def on_found(self, msg):
+    def on_value(self, msg):
         state = self.ops.get(msg.op)
         if state is None or state["phase"] != 1:
             return
@@ -86,3 +86,43 @@ class Coordinator(Node):
                 self.reply(state["request"], "ok")
             else:
                 self.reply(state["request"], "ok", value=state["chosen"][1])
+
+
+# %% version
+class Writer(Reader):
+    pass
+
+
+# %% majority
+class QuorumWriter(Writer):
+    pass
+
+
+# %% unique
+class UniqueWriter(QuorumWriter):
+    pass
+
+
+# %% repair
+class RepairingCoordinator(UniqueWriter):
+    pass
+
+
+# %% retry
+class AbdCoordinator(RepairingCoordinator):
+    pass
+
+
+# %% persist
+class DurableReplica(MemoryReplica):
+    pass
+
+
+# %% recover
+class AbdReplica(DurableReplica):
+    def on_store(self, msg):
+        if msg.version > self.newest(msg.key)[0]:
+            self.data[msg.key] = (msg.version, msg.value)
+            self.disk.write("data", self.data)
+        self.disk.sync()
+        self.reply(msg, "stored", op=msg.op)

@@ -1,6 +1,6 @@
 # design: One file per key, rounds named by a durable boot count, and no write-back when all agree.
-# %% replica
-class Replica(Node):
+# %% store
+class MemoryReplica(Node):
     shows = ("values",)
 
     def on_start(self):
@@ -11,20 +11,21 @@ class Replica(Node):
         version, value = self.disk.read(f"key-{key}", default=((0, "", 0, 0), None))
         return tuple(version), value
 
-    def on_get(self, msg):
-        self.reply(msg, "answer", op=msg.op, entry=self.entry(msg.key))
+    def on_fetch(self, msg):
+        version, value = self.entry(msg.key)
+        self.reply(msg, "value", op=msg.op, version=version, value=value)
 
-    def on_put(self, msg):
-        version, value = msg.entry
+    def on_store(self, msg):
+        version, value = msg.version, msg.value
         if version > self.entry(msg.key)[0]:
             self.disk.write(f"key-{msg.key}", (version, value))
             self.disk.sync()
             self.values[msg.key] = value
-        self.reply(msg, "answer", op=msg.op, entry=None)
+        self.reply(msg, "stored", op=msg.op)
 
 
-# %% coordinator
-class Coordinator(Node):
+# %% fetch
+class Reader(Node):
     replicas = ()
     shows = ("waiting",)
 
@@ -51,11 +52,17 @@ class Coordinator(Node):
                     self.send(name, kind, op=op, **fields)
             self.set_timer("resend", 50, op=op)
 
-    def on_answer(self, msg):
+    def on_value(self, msg):
+        self.collect(msg, (msg.version, msg.value))
+
+    def on_stored(self, msg):
+        self.collect(msg, None)
+
+    def collect(self, msg, entry):
         if msg.op not in self.rounds:
             return
         then, _, _, answers = self.rounds[msg.op]
-        answers[msg.src] = msg.entry
+        answers[msg.src] = entry
         if 2 * len(answers) > len(self.replicas):
             del self.rounds[msg.op]
             self.waiting = len(self.rounds)
@@ -65,10 +72,10 @@ class Coordinator(Node):
         def store(entries):
             self.count += 1
             number = max(version[0] for version, _ in entries) + 1
-            entry = ((number, self.name, self.boot, self.count), msg.value)
-            self.gather(lambda _: self.reply(msg, "ok"), "put", key=msg.key, entry=entry)
+            entry = {"version": (number, self.name, self.boot, self.count), "value": msg.value}
+            self.gather(lambda _: self.reply(msg, "ok"), "store", key=msg.key, **entry)
 
-        self.gather(store, "get", key=msg.key)
+        self.gather(store, "fetch", key=msg.key)
 
     def on_read(self, msg):
         def repair(entries):
@@ -80,6 +87,41 @@ class Coordinator(Node):
             if all(version == newest[0] for version, _ in entries):
                 finish(None)
             else:
-                self.gather(finish, "put", key=msg.key, entry=newest)
+                self.gather(finish, "store", key=msg.key, version=newest[0], value=newest[1])
 
-        self.gather(repair, "get", key=msg.key)
+        self.gather(repair, "fetch", key=msg.key)
+
+
+# %% version
+class Writer(Reader):
+    pass
+
+
+# %% majority
+class QuorumWriter(Writer):
+    pass
+
+
+# %% unique
+class UniqueWriter(QuorumWriter):
+    pass
+
+
+# %% repair
+class RepairingCoordinator(UniqueWriter):
+    pass
+
+
+# %% retry
+class AbdCoordinator(RepairingCoordinator):
+    pass
+
+
+# %% persist
+class DurableReplica(MemoryReplica):
+    pass
+
+
+# %% recover
+class AbdReplica(DurableReplica):
+    pass

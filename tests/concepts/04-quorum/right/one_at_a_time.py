@@ -2,7 +2,7 @@
 # that serves one request after the other, versions that carry a durable number of restarts, and a
 # read that leaves out its second phase when every answer of the first one was the same.
 
-# %% replica
+# %% store
 from typing import NamedTuple
 
 
@@ -15,7 +15,7 @@ class Version(NamedTuple):
 NEVER = Version(0, "", 0)
 
 
-class Replica(Node):
+class MemoryReplica(Node):
     shows = ("newest",)
 
     def on_start(self):
@@ -26,15 +26,15 @@ class Replica(Node):
         self.unanswered = []
         self.syncing = False
 
-    def on_ask(self, msg):
-        self.unanswered.append((msg, "found"))
+    def on_fetch(self, msg):
+        self.unanswered.append((msg, "value"))
         self.flush()
 
-    def on_keep(self, msg):
+    def on_store(self, msg):
         if msg.version > self.newest.get(msg.key, (NEVER, None))[0]:
             self.newest[msg.key] = (msg.version, msg.value)
             self.disk.append("log", (msg.key, msg.version, msg.value))
-        self.unanswered.append((msg, "kept"))
+        self.unanswered.append((msg, "stored"))
         self.flush()
 
     def flush(self):
@@ -48,14 +48,14 @@ class Replica(Node):
     def on_disk_flushed(self, result):
         for msg, kind in self.covered:
             version, value = self.told[msg.key]
-            body = {"version": version, "value": value} if kind == "found" else {}
-            self.reply(msg, kind, ticket=msg.ticket, **body)
+            body = {"version": version, "value": value} if kind == "value" else {}
+            self.reply(msg, kind, op=msg.op, **body)
         self.syncing = False
         self.flush()
 
 
-# %% coordinator
-class Coordinator(Node):
+# %% fetch
+class Reader(Node):
     replicas = ()
     shows = ("phase", "queue_length")
 
@@ -82,12 +82,12 @@ class Coordinator(Node):
         self.queue_length = len(self.queue)
         if self.phase == "idle" and self.queue:
             self.request = self.queue.pop(0)
-            self.enter("asking", "ask", key=self.request.key)
+            self.enter("asking", "fetch", key=self.request.key)
 
     def enter(self, phase, kind, **body):
         self.phase = phase
         self.ticket += 1
-        self.message = (kind, dict(body, ticket=(self.life, self.ticket)))
+        self.message = (kind, dict(body, op=(self.life, self.ticket)))
         self.answers = {}
         self.on_timer_resend()
 
@@ -97,12 +97,12 @@ class Coordinator(Node):
         self.set_timer("resend", 40)
 
     def collect(self, msg):
-        if msg.ticket != (self.life, self.ticket) or self.phase == "idle":
+        if msg.op != (self.life, self.ticket) or self.phase == "idle":
             return False
         self.answers[msg.src] = msg
         return 2 * len(self.answers) > len(self.replicas)
 
-    def on_found(self, msg):
+    def on_value(self, msg):
         if not self.collect(msg):
             return
         best = max(self.answers.values(), key=lambda answer: answer.version)
@@ -111,17 +111,17 @@ class Coordinator(Node):
         if self.request.kind == "write":
             version = Version(best.version.counter + 1, self.name, self.unique())
             self.value = self.request.value
-            self.enter("storing", "keep", key=key, version=version, value=self.value)
+            self.enter("storing", "store", key=key, version=version, value=self.value)
         elif same:
             self.answer(best.value)
         else:
             self.value = best.value
-            self.enter("storing", "keep", key=key, version=best.version, value=best.value)
+            self.enter("storing", "store", key=key, version=best.version, value=best.value)
 
     def unique(self):
         return self.life * 1_000_000 + self.ticket
 
-    def on_kept(self, msg):
+    def on_stored(self, msg):
         if self.collect(msg):
             self.answer(self.value)
 
@@ -130,6 +130,41 @@ class Coordinator(Node):
         self.cancel_timer("resend")
         self.phase = "idle"
         self.next()
+
+
+# %% version
+class Writer(Reader):
+    pass
+
+
+# %% majority
+class QuorumWriter(Writer):
+    pass
+
+
+# %% unique
+class UniqueWriter(QuorumWriter):
+    pass
+
+
+# %% repair
+class RepairingCoordinator(UniqueWriter):
+    pass
+
+
+# %% retry
+class AbdCoordinator(RepairingCoordinator):
+    pass
+
+
+# %% persist
+class DurableReplica(MemoryReplica):
+    pass
+
+
+# %% recover
+class AbdReplica(DurableReplica):
+    pass
 
 
 # %% choices

@@ -1,68 +1,99 @@
 # design: A snapshot after every load with news, and a mailer that fetches again for each mail.
-# %% handler
-class Handler(Desk):
-    def begin(self, account):
-        code, version, state = self.snapshot(account)
-        if code != CODE:
-            return 0, {"balance": 0, "done": []}
-        return version, {"balance": state["balance"], "done": list(state["done"])}
-
+# %% replay
+class ReplayingHandler(HandlerBase):
     def apply(self, state, event):
         if event["type"] == "deposited":
             state["balance"] += event["amount"]
         else:
             state["balance"] -= event["amount"] + event.get("fee", 0)
-        if "request" in event:
-            state["done"].append(event["request"])
 
-    def decide(self, command, version, state, events):
-        account, request = command.key, command.request
-        for event in events:
-            self.apply(state, event)
-        version += len(events)
-        if version > self.begin(account)[0]:
-            self.keep(account, version, state)
-        if command.kind == "balance":
-            self.answer(request, "ok", value=state["balance"])
-            return
-        if request in state["done"]:
-            self.answer(request, "ok")
-            return
-        event = {"type": "deposited", "amount": command.value, "request": request}
+
+# %% record
+class RecordingHandler(ReplayingHandler):
+    def make_event(self, command):
+        event = {"type": "deposited", "amount": command.value, "request": command.request}
         if command.kind == "withdraw":
-            fee = price(self.came[request])
-            if state["balance"] < command.value + fee:
-                self.answer(request, "fail")
-                return
-            event.update(type="withdrawn", fee=fee)
-        self.send(
-            "store", "append", stream=account, expected=version, events=[event], request=request
-        )
+            event.update(type="withdrawn", fee=self.fee(command))
+        return event
 
     def on_appended(self, msg):
         self.answer(msg.request, "ok")
 
+
+# %% invariant
+class CheckingHandler(RecordingHandler):
+    def decide(self, command, version, state):
+        if command.kind == "withdraw" and command.value + self.fee(command) > state["balance"]:
+            self.answer(command.request, "fail")
+        else:
+            super().decide(command, version, state)
+
+
+# %% conflict
+class OptimisticHandler(CheckingHandler):
+    def append(self, command, version, event):
+        what = {"stream": command.key, "events": [event], "request": command.request}
+        self.send("store", "append", expected=version, **what)
+
     def on_conflict(self, msg):
-        self.ask(msg.request)
+        self.load(msg.request)
 
 
-# %% mailer
-class Mailer(Node):
-    def on_start(self):
-        self.done = self.disk.read("done", default=60)
-        self.on_timer_ask()
+# %% retry
+class IdempotentHandler(OptimisticHandler):
+    def apply(self, state, event):
+        super().apply(state, event)
+        if "request" in event:
+            state["requests"].append(event["request"])
 
-    def on_timer_ask(self):
-        self.send("store", "fetch", after=self.done)
-        self.set_timer("ask", 10)
+    def decide(self, command, version, state):
+        if command.request in state["requests"]:
+            return self.answer(command.request, "ok")
+        super().decide(command, version, state)
 
-    def on_news(self, msg):
-        if msg.after == self.done and msg.events:
-            self.send("post", "mail", number=self.done + 1, amount=msg.events[0]["amount"])
+
+# %% fee
+class DeterministicHandler(IdempotentHandler):
+    def fee(self, command):
+        return fee_at(self.received_at[command.request])
+
+
+# %% snapshot
+class Handler(DeterministicHandler):
+    def save_snapshot(self, account, version, state):
+        if version > self.starting_point(account)[0]:
+            self.disk.write(account, (CODE_VERSION, version, state))
+
+    def starting_point(self, account):
+        code, version, state = self.read_snapshot(account)
+        if code != CODE_VERSION:
+            return 0, {"balance": 0, "requests": []}
+        return version, {"balance": state["balance"], "requests": list(state["requests"])}
+
+
+# %% mail
+class BasicMailer(MailerBase):
+    def on_events(self, msg):
+        if msg.after == self.position and msg.events:
+            self.send("post", "mail", position=self.position + 1, amount=msg.events[0]["amount"])
+            self.after_request()
+
+
+# %% confirm
+class ConfirmingMailer(BasicMailer):
+    def after_request(self):
+        pass
 
     def on_sent(self, msg):
-        if msg.number == self.done + 1:
-            self.done = msg.number
-            self.disk.write("done", self.done)
-            self.disk.sync()
-            self.on_timer_ask()
+        if msg.position == self.position + 1:
+            self.advance()
+
+
+# %% checkpoint
+class Mailer(ConfirmingMailer):
+    def save_checkpoint(self):
+        self.disk.write("checkpoint", self.position)
+        self.disk.sync()
+
+    def load_checkpoint(self):
+        return self.disk.read("checkpoint", default=OLD_EVENTS)

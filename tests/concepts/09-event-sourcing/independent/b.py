@@ -1,6 +1,67 @@
 # design: Accounts are cached in memory with a snapshot every few events, and mails are prefetched.
-# %% handler
-class Handler(Desk):
+# %% replay
+class ReplayingHandler(HandlerBase):
+    def apply(self, state, event):
+        sign = {"deposited": 1, "withdrawn": -1}[event["type"]]
+        state["balance"] += sign * event["amount"] - event.get("fee", 0)
+
+
+# %% record
+class RecordingHandler(ReplayingHandler):
+    def make_event(self, command):
+        event = {"amount": command.value, "request": command.request}
+        if command.kind == "deposit":
+            return {"type": "deposited", **event}
+        return {"type": "withdrawn", "fee": self.fee(command), **event}
+
+    def on_appended(self, msg):
+        self.answer(msg.request, "ok")
+
+
+# %% invariant
+class CheckingHandler(RecordingHandler):
+    def decide(self, command, version, state):
+        trial = {"balance": state["balance"], "requests": []}
+        self.apply(trial, self.make_event(command))
+        if trial["balance"] < 0:
+            self.answer(command.request, "fail")
+        else:
+            super().decide(command, version, state)
+
+
+# %% conflict
+class OptimisticHandler(CheckingHandler):
+    def append(self, command, version, event):
+        fields = {"stream": command.key, "expected": version, "events": [event]}
+        self.send("store", "append", request=command.request, **fields)
+
+    def on_conflict(self, msg):
+        if msg.request in self.commands:
+            self.set_timer("retry", 1 + 3 * self.random.random(), request=msg.request)
+
+
+# %% retry
+class IdempotentHandler(OptimisticHandler):
+    def apply(self, state, event):
+        super().apply(state, event)
+        if "request" in event:
+            state["requests"].append(event["request"])
+
+    def decide(self, command, version, state):
+        if command.request in state["requests"]:
+            self.answer(command.request, "ok")
+        else:
+            super().decide(command, version, state)
+
+
+# %% fee
+class DeterministicHandler(IdempotentHandler):
+    def fee(self, command):
+        return fee_at(self.received_at[command.request])
+
+
+# %% snapshot
+class Handler(DeterministicHandler):
     EVERY = 5
 
     def on_start(self):
@@ -8,87 +69,61 @@ class Handler(Desk):
         self.cache = {}  # account -> the newest (version, state) known
 
     def stored(self, account):
-        code, version, state = self.snapshot(account)
-        return (version, state) if code == CODE else (0, {"balance": 0, "done": {}})
+        code, version, state = self.read_snapshot(account)
+        return (version, state) if code == CODE_VERSION else super().starting_point(account)
 
-    def begin(self, account):
+    def starting_point(self, account):
         version, state = self.cache.get(account) or self.stored(account)
-        return version, {"balance": state["balance"], "done": dict(state["done"])}
+        return version, {"balance": state["balance"], "requests": list(state["requests"])}
 
-    def apply(self, state, event):
-        sign = {"deposited": 1, "withdrawn": -1}[event["type"]]
-        state["balance"] += sign * event["amount"] - event.get("fee", 0)
-        if event.get("request") is not None:
-            state["done"][event["request"]] = True
-
-    def remember(self, account, version, state):
-        if version > self.begin(account)[0]:
+    def save_snapshot(self, account, version, state):
+        if version > self.starting_point(account)[0]:
             self.cache[account] = (version, state)
             if version - self.stored(account)[0] >= self.EVERY:
-                self.keep(account, version, state)
-
-    def event_for(self, command):
-        event = {"amount": command.value, "request": command.request}
-        if command.kind == "deposit":
-            return {"type": "deposited", **event}
-        return {"type": "withdrawn", "fee": price(self.came[command.request]), **event}
-
-    def decide(self, command, version, state, events):
-        for event in events:
-            self.apply(state, event)
-        self.remember(command.key, version + len(events), state)
-        version, trial = self.begin(command.key)
-        if command.kind == "balance":
-            self.answer(command.request, "ok", value=trial["balance"])
-        elif command.request in trial["done"]:
-            self.answer(command.request, "ok")
-        else:
-            event = self.event_for(command)
-            self.apply(trial, event)
-            if trial["balance"] < 0:
-                self.answer(command.request, "fail")
-            else:
-                fields = {"stream": command.key, "expected": version, "events": [event]}
-                self.send("store", "append", request=command.request, **fields)
-
-    def on_appended(self, msg):
-        self.answer(msg.request, "ok")
-
-    def on_conflict(self, msg):
-        if msg.request in self.commands:
-            self.set_timer("ask", 1 + 3 * self.random.random(), request=msg.request)
+                self.disk.write(account, (CODE_VERSION, version, state))
 
 
-# %% mailer
-class Mailer(Node):
+# %% mail
+class BasicMailer(MailerBase):
+    def on_events(self, msg):
+        if msg.after == self.position and msg.events:
+            self.send("post", "mail", position=self.position + 1, amount=msg.events[0]["amount"])
+            self.after_request()
+
+
+# %% confirm
+class ConfirmingMailer(BasicMailer):
     def on_start(self):
-        self.next = self.disk.read("next", default=61)
-        self.amounts = {}  # number -> amount, fetched and not yet sent
-        self.on_timer_ask()
-
-    def on_timer_ask(self):
-        if len(self.amounts) < 10:
-            self.send("store", "fetch", after=max(self.amounts, default=self.next - 1))
-        self.set_timer("ask", 10)
+        self.amounts = {}  # position -> amount, fetched and not yet sent
+        super().on_start()
 
     def on_timer_post(self):
-        if self.next in self.amounts:
-            self.send("post", "mail", number=self.next, amount=self.amounts[self.next])
+        position = self.position + 1
+        if position in self.amounts:
+            self.send("post", "mail", position=position, amount=self.amounts[position])
             self.set_timer("post", 20)
 
-    def on_news(self, msg):
-        idle = self.next not in self.amounts
-        for number, event in enumerate(msg.events, msg.after + 1):
-            if number >= self.next:
-                self.amounts[number] = event["amount"]
+    def on_events(self, msg):
+        idle = self.position + 1 not in self.amounts
+        for position, event in enumerate(msg.events, msg.after + 1):
+            if position > self.position:
+                self.amounts[position] = event["amount"]
         if idle:
             self.on_timer_post()
 
     def on_sent(self, msg):
-        if msg.number != self.next:
+        if msg.position != self.position + 1:
             return
-        self.amounts.pop(self.next, None)
-        self.next += 1
-        self.disk.write("next", self.next)
-        self.disk.sync()
+        self.amounts.pop(msg.position, None)
+        self.advance()
         self.on_timer_post()
+
+
+# %% checkpoint
+class Mailer(ConfirmingMailer):
+    def save_checkpoint(self):
+        self.disk.write("checkpoint", self.position)
+        self.disk.sync()
+
+    def load_checkpoint(self):
+        return self.disk.read("checkpoint", default=OLD_EVENTS)

@@ -1,84 +1,116 @@
 # about: A right answer built in another way: a handler keeps all events of an account as its state, and adds them up when it decides; the mailer has all its news mailed at once.
-
-# %% handler
-class Handler(Desk):
-    """Its state is the list of events."""
-
-    def begin(self, account):
-        code, version, events = self.snapshot(account)
-        return (version, events) if code == CODE else (0, [])
-
+# %% replay
+class ReplayingHandler(HandlerBase):
     def apply(self, state, event):
-        state.append(event)
-
-    def decide(self, command, version, state, events):
-        state = [*state, *events]
-        if events:
-            self.keep(command.key, len(state), state)
-        balance = 0
-        for event in state:
-            sign = 1 if event["type"] == "deposited" else -1
-            balance += sign * event["amount"] - event.get("fee", 0)
-        fee = price(self.came[command.request])
-        if command.kind == "balance":
-            self.answer(command.request, "ok", value=balance)
-        elif any(event.get("request") == command.request for event in state):
-            self.answer(command.request, "ok")
-        elif command.kind == "deposit":
-            self.add(command, len(state), type="deposited")
-        elif balance >= command.value + fee:
-            self.add(command, len(state), type="withdrawn", fee=fee)
+        if event["type"] == "deposited":
+            state["balance"] += event["amount"]
         else:
-            self.answer(command.request, "fail")
+            state["balance"] -= event["amount"] + event.get("fee", 0)
 
-    def add(self, command, version, **event):
-        event |= {"amount": command.value, "request": command.request}
-        self.send(
-            "store",
-            "append",
-            stream=command.key,
-            expected=version,
-            events=[event],
-            request=command.request,
-        )
+
+# %% record
+class RecordingHandler(ReplayingHandler):
+    def make_event(self, command):
+        event = {"amount": command.value, "request": command.request}
+        if command.kind == "deposit":
+            return {"type": "deposited", **event}
+        return {"type": "withdrawn", "fee": self.fee(command), **event}
 
     def on_appended(self, msg):
         self.answer(msg.request, "ok")
 
-    def on_conflict(self, msg):
-        self.ask(msg.request)
 
-
-# %% mailer
-class Mailer(Node):
-    """Asks for news, and sends them all; it goes on when all of them are sent."""
-
-    def on_start(self):
-        self.after = self.disk.read("after", default=60)
-        self.open = {}
-        self.on_timer_ask()
-
-    def on_timer_ask(self):
-        if self.open:
-            for number, amount in self.open.items():
-                self.send("post", "mail", number=number, amount=amount)
+# %% invariant
+class CheckingHandler(RecordingHandler):
+    def decide(self, command, version, state):
+        if command.kind == "withdraw" and command.value + self.fee(command) > state["balance"]:
+            self.answer(command.request, "fail")
         else:
-            self.send("store", "fetch", after=self.after)
-        self.set_timer("ask", 12)
+            super().decide(command, version, state)
 
-    def on_news(self, msg):
-        if not self.open and msg.after == self.after:
-            for number, event in enumerate(msg.events, msg.after + 1):
-                self.open[number] = event["amount"]
-                self.last = number
-            if self.open:
-                self.on_timer_ask()
+
+# %% conflict
+class OptimisticHandler(CheckingHandler):
+    def append(self, command, version, event):
+        what = {"stream": command.key, "events": [event], "request": command.request}
+        self.send("store", "append", expected=version, **what)
+
+    def on_conflict(self, msg):
+        self.load(msg.request)
+
+
+# %% retry
+class IdempotentHandler(OptimisticHandler):
+    def apply(self, state, event):
+        super().apply(state, event)
+        state.setdefault("events", []).append(event)
+
+    def decide(self, command, version, state):
+        if any(event.get("request") == command.request for event in state.get("events", [])):
+            self.answer(command.request, "ok")
+        else:
+            super().decide(command, version, state)
+
+
+# %% fee
+class DeterministicHandler(IdempotentHandler):
+    def fee(self, command):
+        return fee_at(self.received_at[command.request])
+
+
+# %% snapshot
+class Handler(DeterministicHandler):
+    def save_snapshot(self, account, version, state):
+        self.disk.write(account, (CODE_VERSION, version, state))
+
+    def starting_point(self, account):
+        code_version, version, state = self.read_snapshot(account)
+        if code_version != CODE_VERSION:
+            return super().starting_point(account)
+        return version, state
+
+
+# %% mail
+class BasicMailer(MailerBase):
+    def on_events(self, msg):
+        if msg.after == self.position and msg.events:
+            self.send("post", "mail", position=self.position + 1, amount=msg.events[0]["amount"])
+            self.after_request()
+
+
+# %% confirm
+class ConfirmingMailer(BasicMailer):
+    def on_start(self):
+        self.open = {}
+        super().on_start()
+
+    def on_timer_fetch(self):
+        if not self.open:
+            return super().on_timer_fetch()
+        for position, amount in self.open.items():
+            self.send("post", "mail", position=position, amount=amount)
+        self.set_timer("fetch", 12)
+
+    def on_events(self, msg):
+        if not self.open and msg.after == self.position and msg.events:
+            self.open = {at: e["amount"] for at, e in enumerate(msg.events, msg.after + 1)}
+            self.last = max(self.open)
+            self.on_timer_fetch()
 
     def on_sent(self, msg):
-        if self.open.pop(msg.number, None) is not None and not self.open:
-            self.after = self.last
-            self.disk.write("after", self.after)
-            self.disk.sync()
+        if self.open.pop(msg.position, None) is not None and not self.open:
+            self.position = self.last
+            self.save_checkpoint()
+
+
+# %% checkpoint
+class Mailer(ConfirmingMailer):
+    def save_checkpoint(self):
+        self.disk.write("checkpoint", self.position)
+        self.disk.sync()
+
+    def load_checkpoint(self):
+        return self.disk.read("checkpoint", default=OLD_EVENTS)
 
 
 # %% numbers

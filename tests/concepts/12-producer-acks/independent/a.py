@@ -1,51 +1,95 @@
 # design: The steps of the text, one wish per epoch, and fail as soon as every try is refused.
-# %% broker
-class Broker(Replica):
-    slow = 150
-
-    def begin(self):
-        self.parked = {}
-        self.ends = {}
-        self.fresh = dict.fromkeys(BROKERS, self.now)
-
-    def on_produce(self, msg):
-        if self.leader != self.name or len(self.isr) < MIN:
-            self.reply(msg, "refused", seq=msg.seq)
-            return
-        if all(seq != msg.seq for seq, _ in self.log):
-            self.append(msg.seq, msg.value)
-        self.parked[msg.seq] = msg
-        self.advance()
-
+# %% fetch
+class Leader(BaseBroker):
     def on_fetch(self, msg):
-        if msg.epoch != self.epoch or self.leader != self.name:
+        if msg.epoch != self.epoch or not self.is_leader:
             return
-        self.ends[msg.src] = max(self.ends.get(msg.src, 0), msg.offset)
-        if msg.offset >= self.end:
-            self.fresh[msg.src] = self.now
-            if msg.src not in self.isr and not self.asked:
-                self.ask_for((*self.isr, msg.src))
-        self.advance()
-        self.give(msg)
-
-    def advance(self):
-        if len(self.isr) >= MIN:
-            others = {*self.isr, *self.asked} - {self.name}
-            self.high = max(self.high, min(self.ends.get(other, 0) for other in others))
-        for seq, _ in self.log[: self.high]:
-            if seq in self.parked:
-                self.reply(self.parked.pop(seq), "stored", seq=seq)
-
-    def look(self):
-        keep = [b for b in self.isr if b == self.name or self.now - self.fresh[b] < self.slow]
-        if self.asked:
-            self.ask_for(self.asked)
-        elif len(keep) < len(self.isr):
-            self.ask_for(keep)
+        self.fetched[msg.src] = max(self.fetched[msg.src], msg.offset)
+        self.advance_high_watermark()
+        self.send_records(msg)
 
 
-# %% controller
-class Controller(Registry):
+# %% commit
+class AcksAllLeader(Leader):
+    def begin_epoch(self):
+        super().begin_epoch()
+        self.parked = {}
+
+    def acknowledge(self, offset, msg):
+        self.parked[msg.sequence] = msg
+        self.advance_high_watermark()
+
+    def replicated(self):
+        return min([len(self.log), *(self.fetched[other] for other in self.followers_in_sync)])
+
+    def advance_high_watermark(self):
+        self.high_watermark = max(self.high_watermark, self.replicated())
+        for sequence, _ in self.log[: self.high_watermark]:
+            if sequence in self.parked:
+                self.reply(self.parked.pop(sequence), "stored", sequence=sequence)
+
+
+# %% retry
+class IdempotentBroker(AcksAllLeader):
+    def append(self, msg):
+        if all(sequence != msg.sequence for sequence, _ in self.log):
+            super().append(msg)
+        return [sequence for sequence, _ in self.log].index(msg.sequence)
+
+
+# %% shrink
+class ShrinkingLeader(IdempotentBroker):
+    def on_fetch(self, msg):
+        if msg.epoch == self.epoch and msg.offset >= len(self.log):
+            self.caught_up[msg.src] = self.now
+        super().on_fetch(msg)
+
+    def shrink_isr(self):
+        recent = [b for b in BROKERS if self.now - self.caught_up[b] < self.lag_max]
+        keep = [b for b in self.isr if b == self.name or b in recent]
+        if len(keep) < len(self.isr):
+            self.propose_isr(keep)
+
+
+# %% minimum
+class MinIsrBroker(ShrinkingLeader):
+    def on_produce(self, msg):
+        if not self.is_leader or len(self.isr) < MIN_INSYNC_REPLICAS:
+            self.reply(msg, "refused", sequence=msg.sequence)
+            return
+        super().on_produce(msg)
+
+    def advance_high_watermark(self):
+        if len(self.isr) >= MIN_INSYNC_REPLICAS:
+            super().advance_high_watermark()
+
+
+# %% rejoin
+class ExpandingLeader(MinIsrBroker):
+    def on_fetch(self, msg):
+        caught_up = msg.epoch == self.epoch and self.is_leader and msg.offset >= len(self.log)
+        if caught_up and msg.src not in self.isr and not self.proposed_isr:
+            self.propose_isr((*self.isr, msg.src))
+        super().on_fetch(msg)
+
+    def shrink_isr(self):
+        if self.proposed_isr:
+            self.propose_isr(self.proposed_isr)
+        else:
+            super().shrink_isr()
+
+    def replicated(self):
+        others = {*self.isr, *self.proposed_isr} - {self.name}
+        return min(self.fetched[other] for other in others)
+
+
+# %% repeat
+class Broker(ExpandingLeader):
+    pass
+
+
+# %% decide
+class DurableController(BaseController):
     def on_start(self):
         self.disk.sync()  # a crash may have interrupted a decision
         super().on_start()
@@ -54,25 +98,31 @@ class Controller(Registry):
         if msg.epoch == self.epoch:
             self.decide(msg.isr)
 
-    def forget(self, broker):
-        if any(other != broker for other in self.isr + self.elr):
-            self.isr = tuple(other for other in self.isr if other != broker)
-            self.elr = tuple(other for other in self.elr if other != broker)
-        self.decide(self.isr)
-
-    def decide(self, isr):
-        safe = self.isr + self.elr
-        self.isr = tuple(isr) or tuple(b for b in safe if b in self.alive)[:1]
-        self.elr = tuple(b for b in safe if b not in self.isr) if len(self.isr) < MIN else ()
+    def start_epoch(self):
         self.epoch += 1
         self.disk.write("state", (self.epoch, self.isr, self.elr))
         self.disk.sync("state")
-        self.tell()
+        self.announce()
 
 
-# %% producer
+# %% elect
+class Controller(DurableController):
+    def candidates(self):
+        return self.isr + self.elr
+
+    def set_isr(self, isr):
+        safe, self.isr = self.candidates(), tuple(isr)
+        self.elr = tuple(b for b in safe if b not in isr) if len(isr) < MIN_INSYNC_REPLICAS else ()
+
+    def distrust(self, broker):
+        if any(other != broker for other in self.isr + self.elr):
+            self.isr = tuple(other for other in self.isr if other != broker)
+            self.elr = tuple(other for other in self.elr if other != broker)
+
+
+# %% report
 class Producer(Node):
-    patience = 400
+    delivery_timeout = 400
 
     def on_start(self):
         self.leader, self.epoch, self.count = BROKERS[0], 0, 0
@@ -86,28 +136,30 @@ class Producer(Node):
     def on_write(self, msg):
         self.count += 1
         self.waiting[self.count] = [msg, 0]
-        self.set_timer("over", self.patience, seq=self.count)
-        self.on_timer_again(self.count)
+        self.set_timer("timeout", self.delivery_timeout, sequence=self.count)
+        self.on_timer_retry(self.count)
 
-    def on_timer_again(self, seq):
-        if seq in self.waiting:
-            self.waiting[seq][1] += 1
-            self.send(self.leader, "produce", seq=seq, value=self.waiting[seq][0].value)
-            self.set_timer("again", 50, seq=seq)
+    def on_timer_retry(self, sequence):
+        if sequence in self.waiting:
+            self.waiting[sequence][1] += 1
+            self.send(
+                self.leader, "produce", sequence=sequence, value=self.waiting[sequence][0].value
+            )
+            self.set_timer("retry", 50, sequence=sequence)
 
-    def finish(self, seq, outcome):
-        if seq in self.waiting:
-            self.reply(self.waiting.pop(seq)[0], outcome)
+    def finish(self, sequence, outcome):
+        if sequence in self.waiting:
+            self.reply(self.waiting.pop(sequence)[0], outcome)
 
     def on_stored(self, msg):
-        self.finish(msg.seq, "ok")
+        self.finish(msg.sequence, "ok")
 
     def on_refused(self, msg):
-        if msg.seq in self.waiting and msg.re not in self.refusals:
+        if msg.sequence in self.waiting and msg.re not in self.refusals:
             self.refusals.add(msg.re)
-            self.waiting[msg.seq][1] -= 1
-            if self.waiting[msg.seq][1] == 0:
-                self.finish(msg.seq, "fail")
+            self.waiting[msg.sequence][1] -= 1
+            if self.waiting[msg.sequence][1] == 0:
+                self.finish(msg.sequence, "fail")
 
-    def on_timer_over(self, seq):
-        self.finish(seq, "unsure")
+    def on_timer_timeout(self, sequence):
+        self.finish(sequence, "unknown")

@@ -1,65 +1,119 @@
 # design: Lists and one timer per record, with a refused batch sent again at once.
-# %% producer
-class Producer(Client):
-    def begin(self):
-        self.outside = []
-        self.waiting = []
-        self.ripe = set()
-        self.sent = {}
-        self.count = 0
-        self.flushing = []
+# %% send
+class BasicProducer(ProducerBase):
+    def send_batch(self, batch):
+        self.in_flight[self.next_seq] = batch
+        self.produce(self.next_seq, batch)
+        self.next_seq += 1
 
-    def on_write(self, msg):
-        self.outside.append(msg)
-        self.set_timer("deadline", DEADLINE, call=msg.id)
-        self.go_on()
+    def on_ack(self, msg):
+        for call in self.in_flight.pop(msg.seq, []):
+            self.reply(call, "ok")
 
-    def go_on(self):
-        while self.outside and len(self.waiting) + sum(map(len, self.sent.values())) < ROOM:
-            msg = self.outside.pop(0)
-            self.waiting.append(msg)
-            self.reply(msg, "taken")
-            self.set_timer("linger", LINGER, call=msg.id)
-        while self.may_leave() and len(self.sent) < IN_FLIGHT:
-            self.sent[self.count], self.waiting = self.waiting[:SIZE], self.waiting[SIZE:]
-            self.produce(self.count, self.sent[self.count])
-            self.count += 1
-        if not (self.outside or self.waiting or self.sent):
-            while self.flushing:
-                self.reply(self.flushing.pop(0), "ok")
 
-    def may_leave(self):
-        if not self.waiting:
-            return False
-        return len(self.waiting) >= SIZE or self.waiting[0].id in self.ripe or bool(self.flushing)
+# %% batch
+class BatchingProducer(BasicProducer):
+    def append(self, call):
+        self.accumulator.append(call)
+        self.reply(call, "returned")
+
+    def is_ready(self):
+        return len(self.accumulator) >= BATCH_SIZE
+
+    def drain(self):
+        while self.is_ready():
+            self.send_batch(self.accumulator[:BATCH_SIZE])
+            del self.accumulator[:BATCH_SIZE]
+
+
+# %% linger
+class LingeringProducer(BatchingProducer):
+    def append(self, call):
+        super().append(call)
+        self.set_timer("linger", LINGER, call=call)
 
     def on_timer_linger(self, call):
-        self.ripe.add(call)
-        self.go_on()
+        self.lingered.add(call.id)
+        self.drain()
 
-    def on_stored(self, msg):
-        for call in self.sent.pop(msg.seq, ()):
-            self.reply(call, "ok")
-        self.go_on()
+    def is_ready(self):
+        if self.accumulator and self.accumulator[0].id in self.lingered:
+            return True
+        return super().is_ready()
 
-    def on_refused(self, msg):
-        self.on_timer_no_answer(msg.seq)
 
-    def on_timer_no_answer(self, seq):
-        if seq in self.sent:
-            self.produce(seq, self.sent[seq])
+# %% limit
+class LimitedProducer(LingeringProducer):
+    def is_ready(self):
+        return len(self.in_flight) < MAX_IN_FLIGHT and super().is_ready()
+
+    def on_ack(self, msg):
+        super().on_ack(msg)
+        self.drain()
+
+
+# %% retry
+class RetryingProducer(LimitedProducer):
+    def on_timer_timeout(self, seq):
+        if seq in self.in_flight:
+            self.produce(seq, self.in_flight[seq])
+
+    def on_error(self, msg):
+        self.on_timer_timeout(msg.seq)
+
+
+# %% block
+class BoundedProducer(RetryingProducer):
+    def buffered(self):
+        return len(self.accumulator) + sum(map(len, self.in_flight.values()))
+
+    def on_write(self, call):
+        self.blocked.append(call)
+        self.drain()
+
+    def drain(self):
+        while self.blocked and self.buffered() < BUFFER_SIZE:
+            self.append(self.blocked.pop(0))
+        super().drain()
+
+
+# %% expire
+class ExpiringProducer(BoundedProducer):
+    def on_write(self, call):
+        self.set_timer("deadline", DELIVERY_TIMEOUT, call=call)
+        super().on_write(call)
 
     def on_timer_deadline(self, call):
-        for queue in (self.outside, self.waiting):
-            for msg in [msg for msg in queue if msg.id == call]:
-                queue.remove(msg)
-                self.reply(msg, "fail")
-        for batch in self.sent.values():
-            for msg in batch:
-                if msg.id == call:
-                    self.reply(msg, "unsure")
-        self.go_on()
+        for calls in (self.blocked, self.accumulator):
+            if call in calls:
+                calls.remove(call)
+                self.reply(call, "fail")
+        self.drain()
 
-    def on_flush(self, msg):
-        self.flushing.append(msg)
-        self.go_on()
+
+# %% unknown
+class ReportingProducer(ExpiringProducer):
+    def on_timer_deadline(self, call):
+        super().on_timer_deadline(call)
+        for batch in self.in_flight.values():
+            for other in batch:
+                if other.id == call.id:
+                    self.reply(other, "unknown")
+
+
+# %% flush
+class Producer(ReportingProducer):
+    def on_flush(self, call):
+        self.flushes.append(call)
+        self.drain()
+
+    def is_ready(self):
+        if not self.accumulator or len(self.in_flight) >= MAX_IN_FLIGHT:
+            return False
+        return bool(self.flushes) or super().is_ready()
+
+    def drain(self):
+        super().drain()
+        if not (self.blocked or self.accumulator or self.in_flight):
+            while self.flushes:
+                self.reply(self.flushes.pop(0), "ok")

@@ -1,85 +1,128 @@
 # design: A queue of open batches, a backoff of 20 ms, and cumulative acknowledgments.
-# %% producer
-class Producer(Client):
-    """Kafka's accumulator: a queue of open batches, one linger timer each, a retry backoff,
-    and cumulative answers (the broker stores in order)."""
+# %% send
+class BasicProducer(ProducerBase):
+    def send_batch(self, batch):
+        seq, self.next_seq = self.next_seq, self.next_seq + 1
+        self.in_flight[seq] = batch
+        self.produce(seq, batch)
 
-    def begin(self):
-        self.blocked, self.batches, self.flight = [], [], {}
-        self.next_seq, self.free, self.flushes, self.unanswered = 0, ROOM, [], {}
-        self.made = 0
+    def on_ack(self, msg):
+        for seq in [seq for seq in self.in_flight if seq <= msg.seq]:
+            self.cancel_timer("timeout", seq=seq)
+            for call in self.in_flight.pop(seq):
+                self.settle(call, "ok")
 
-    def finish(self, msg, kind):
-        if self.unanswered.pop(msg.id, None) is not None:
-            self.cancel_timer("expire", call=msg.id)
-            self.reply(msg, kind)
+    def settle(self, call, outcome):
+        self.reply(call, outcome)
 
-    def on_write(self, msg):
-        self.unanswered[msg.id] = msg
-        self.blocked.append(msg)
-        self.set_timer("expire", DEADLINE, call=msg.id)
-        self.pump()
 
-    def pump(self):
-        while self.blocked and self.free:
-            msg = self.blocked.pop(0)
-            self.free -= 1
-            if not self.batches or len(self.batches[-1]["records"]) == SIZE:
-                self.made += 1
-                self.batches.append({"name": self.made, "records": [], "ready": False})
-                self.set_timer("ready", LINGER, batch=self.made)
-            self.batches[-1]["records"].append(msg)
-            self.reply(msg, "taken")
-        while self.batches and len(self.flight) < IN_FLIGHT:
-            head = self.batches[0]
-            if not (head["ready"] or len(head["records"]) == SIZE or self.flushes):
-                break
-            self.flight[self.next_seq] = self.batches.pop(0)["records"]
-            self.produce(self.next_seq, self.flight[self.next_seq])
-            self.next_seq += 1
-        while self.flushes and not (self.blocked or self.batches or self.flight):
-            self.reply(self.flushes.pop(0), "ok")
+# %% batch
+class BatchingProducer(BasicProducer):
+    def on_start(self):
+        super().on_start()
+        self.batches = []  # the accumulator, as batches that are being filled
 
-    def on_timer_ready(self, batch):
-        for one in self.batches:
-            if one["name"] == batch:
-                one["ready"] = True
-        self.pump()
+    def append(self, call):
+        if not self.batches or len(self.batches[-1]) == BATCH_SIZE:
+            self.batches.append([])
+        self.batches[-1].append(call)
+        self.reply(call, "returned")
 
-    def on_stored(self, msg):
-        for seq in sorted(self.flight):
-            if seq <= msg.seq:
-                self.cancel_timer("no_answer", seq=seq)
-                for record in self.flight.pop(seq):
-                    self.free += 1
-                    self.finish(record, "ok")
-        self.pump()
+    def is_ready(self):
+        return bool(self.batches) and len(self.batches[0]) == BATCH_SIZE
 
-    def on_refused(self, msg):
-        if msg.seq in self.flight:
-            self.cancel_timer("no_answer", seq=msg.seq)
-            self.set_timer("no_answer", 20, seq=msg.seq)
+    def drain(self):
+        while self.is_ready():
+            self.send_batch(self.batches.pop(0))
 
-    def on_timer_no_answer(self, seq):
-        if seq in self.flight:
-            self.produce(seq, self.flight[seq])
 
-    def on_timer_expire(self, call):
-        msg = self.unanswered.get(call)
-        if msg is None:
-            return
-        if any(msg in records for records in self.flight.values()):
-            return self.finish(msg, "unsure")
-        if msg in self.blocked:
-            self.blocked.remove(msg)
-        for one in self.batches:
-            if msg in one["records"]:
-                one["records"].remove(msg)
-                self.free += 1
-        self.batches = [one for one in self.batches if one["records"]]
-        self.finish(msg, "fail")
-        self.pump()
+# %% linger
+class LingeringProducer(BatchingProducer):
+    def append(self, call):
+        super().append(call)
+        self.set_timer("linger", LINGER, call=call.id)
 
-    def on_flush(self, msg):
-        self.flushes.append(msg)
-        self.pump()
+    def on_timer_linger(self, call):
+        self.lingered.add(call)
+        self.drain()
+
+    def is_ready(self):
+        oldest = self.batches[0] if self.batches else []
+        return super().is_ready() or any(call.id in self.lingered for call in oldest)
+
+
+# %% limit
+class LimitedProducer(LingeringProducer):
+    def is_ready(self):
+        return len(self.in_flight) < MAX_IN_FLIGHT and super().is_ready()
+
+    def on_ack(self, msg):
+        super().on_ack(msg)
+        self.drain()
+
+
+# %% retry
+class RetryingProducer(LimitedProducer):
+    def on_timer_timeout(self, seq):
+        if seq in self.in_flight:
+            self.produce(seq, self.in_flight[seq])
+
+    def on_error(self, msg):
+        if msg.seq in self.in_flight:
+            self.cancel_timer("timeout", seq=msg.seq)
+            self.set_timer("timeout", 20, seq=msg.seq)
+
+
+# %% block
+class BoundedProducer(RetryingProducer):
+    def buffered(self):
+        return sum(map(len, self.batches)) + sum(map(len, self.in_flight.values()))
+
+    def on_write(self, call):
+        self.blocked.append(call)
+        self.drain()
+
+    def drain(self):
+        while self.blocked and self.buffered() < BUFFER_SIZE:
+            self.append(self.blocked.pop(0))
+        super().drain()
+
+
+# %% expire
+class ExpiringProducer(BoundedProducer):
+    def on_write(self, call):
+        self.set_timer("deadline", DELIVERY_TIMEOUT, call=call)
+        super().on_write(call)
+
+    def on_timer_deadline(self, call):
+        for calls in (self.blocked, *self.batches):
+            if call in calls:
+                calls.remove(call)
+                self.reply(call, "fail")
+        self.batches = [batch for batch in self.batches if batch]
+        self.drain()
+
+
+# %% unknown
+class ReportingProducer(ExpiringProducer):
+    def on_timer_deadline(self, call):
+        if any(call in batch for batch in self.in_flight.values()):
+            self.reply(call, "unknown")
+        super().on_timer_deadline(call)
+
+
+# %% flush
+class Producer(ReportingProducer):
+    def on_flush(self, call):
+        self.flushes.append(call)
+        self.drain()
+
+    def is_ready(self):
+        if self.flushes and self.batches:
+            return len(self.in_flight) < MAX_IN_FLIGHT
+        return super().is_ready()
+
+    def drain(self):
+        super().drain()
+        while self.flushes and self.buffered() == 0:
+            self.reply(self.flushes.pop(), "ok")

@@ -1,89 +1,129 @@
-# about: A right answer built in another way: it fills batches at once, each with a due time and a number of its own.
+# about: A right answer built in another way: the accumulator is a list of batches.
 
-# %% producer
-class Producer(Client):
-    """Keeps a list of batches: the last one is being filled, the first ones are under way."""
+# %% send
+class BasicProducer(ProducerBase):
+    def send_batch(self, batch):
+        self.in_flight[self.next_seq] = batch
+        self.produce(self.next_seq, batch)
+        self.next_seq += 1
 
-    def begin(self):
-        self.calls = {}  # by number: every call that has no answer yet
-        self.blocked = []
-        self.batches = []  # [number or None, calls, due]
-        self.numbers = 0
-        self.wanted = []
+    def on_ack(self, msg):
+        for call in self.in_flight.pop(msg.seq, []):
+            self.reply(call, "ok")
 
-    def on_write(self, msg):
-        self.calls[msg.id] = msg
-        self.blocked.append(msg.id)
-        self.set_timer("deadline", DEADLINE, call=msg.id)
-        self.look()
 
-    def look(self):
-        while self.blocked and sum(len(calls) for _, calls, _ in self.batches) < ROOM:
-            self.enter(self.calls[self.blocked.pop(0)])
-        under_way = sum(number is not None for number, _, _ in self.batches)
-        for batch in self.batches:
-            full = len(batch[1]) == SIZE
-            ready = full or batch[2] or self.wanted
-            if batch[0] is None and not ready:
-                break  # a full batch must not overtake one that has lost records to the deadline
-            if batch[0] is None and under_way < IN_FLIGHT:
-                batch[0] = self.numbers
-                self.numbers += 1
-                under_way += 1
-                self.produce(batch[0], batch[1])
-        while self.wanted and not self.batches and not self.blocked:
-            self.reply(self.wanted.pop(), "ok")
+# %% batch
+class BatchingProducer(BasicProducer):
+    def on_start(self):
+        super().on_start()
+        self.batches = []  # the accumulator, as batches that are being filled
 
-    def enter(self, msg):
-        self.reply(msg, "taken")
-        last = self.batches[-1] if self.batches else None
-        if last is None or last[0] is not None or len(last[1]) == SIZE:
-            self.batches.append([None, [], False])
-        self.batches[-1][1].append(msg)
-        self.set_timer("linger", LINGER, call=msg.id)
+    def append(self, call):
+        if not self.batches or len(self.batches[-1]) == BATCH_SIZE:
+            self.batches.append([])
+        self.batches[-1].append(call)
+        self.reply(call, "returned")
+
+    def is_ready(self):
+        return bool(self.batches) and len(self.batches[0]) == BATCH_SIZE
+
+    def drain(self):
+        while self.is_ready():
+            self.send_batch(self.batches.pop(0))
+
+
+# %% linger
+class LingeringProducer(BatchingProducer):
+    def append(self, call):
+        super().append(call)
+        self.set_timer("linger", LINGER, call=call.id)
 
     def on_timer_linger(self, call):
-        for batch in self.batches:
-            batch[2] = batch[2] or call in [msg.id for msg in batch[1]]
-        self.look()
+        self.lingered.add(call)
+        self.drain()
 
-    def on_stored(self, msg):
-        for batch in [one for one in self.batches if one[0] == msg.seq]:
-            self.batches.remove(batch)
-            for call in batch[1]:
-                if self.calls.pop(call.id, None):
-                    self.reply(call, "ok")
-        self.look()
+    def is_ready(self):
+        oldest = self.batches[0] if self.batches else []
+        return super().is_ready() or any(call.id in self.lingered for call in oldest)
 
-    def on_refused(self, msg):
-        self.on_timer_no_answer(msg.seq)
 
-    def on_timer_no_answer(self, seq):
-        for number, calls, _ in self.batches:
-            if number == seq:
-                self.produce(seq, calls)
+# %% limit
+class LimitedProducer(LingeringProducer):
+    def is_ready(self):
+        return len(self.in_flight) < MAX_IN_FLIGHT and super().is_ready()
+
+    def on_ack(self, msg):
+        super().on_ack(msg)
+        self.drain()
+
+
+# %% retry
+class RetryingProducer(LimitedProducer):
+    def on_timer_timeout(self, seq):
+        if seq in self.in_flight:
+            self.produce(seq, self.in_flight[seq])
+
+    def on_error(self, msg):
+        self.on_timer_timeout(msg.seq)
+
+
+# %% block
+class BoundedProducer(RetryingProducer):
+    def buffered(self):
+        return sum(map(len, self.batches)) + sum(map(len, self.in_flight.values()))
+
+    def on_write(self, call):
+        self.blocked.append(call)
+        self.drain()
+
+    def drain(self):
+        while self.blocked and self.buffered() < BUFFER_SIZE:
+            self.append(self.blocked.pop(0))
+        super().drain()
+
+
+# %% expire
+class ExpiringProducer(BoundedProducer):
+    def on_write(self, call):
+        self.set_timer("deadline", DELIVERY_TIMEOUT, call=call)
+        super().on_write(call)
 
     def on_timer_deadline(self, call):
-        msg = self.calls.pop(call, None)
-        if msg is None:
-            return
-        left = any(number is not None and msg in calls for number, calls, _ in self.batches)
-        self.reply(msg, "unsure" if left else "fail")
-        if call in self.blocked:
-            self.blocked.remove(call)
-        for number, calls, _ in self.batches:
-            if number is None and msg in calls:
-                calls.remove(msg)
-        self.batches = [batch for batch in self.batches if batch[1]]
-        self.look()
+        for calls in (self.blocked, *self.batches):
+            if call in calls:
+                calls.remove(call)
+                self.reply(call, "fail")
+        self.batches = [batch for batch in self.batches if batch]
+        self.drain()
 
-    def on_flush(self, msg):
-        self.wanted.append(msg)
-        self.look()
+
+# %% unknown
+class ReportingProducer(ExpiringProducer):
+    def on_timer_deadline(self, call):
+        if any(call in batch for batch in self.in_flight.values()):
+            self.reply(call, "unknown")
+        super().on_timer_deadline(call)
+
+
+# %% flush
+class Producer(ReportingProducer):
+    def on_flush(self, call):
+        self.flushes.append(call)
+        self.drain()
+
+    def is_ready(self):
+        if self.flushes and self.batches:
+            return len(self.in_flight) < MAX_IN_FLIGHT
+        return super().is_ready()
+
+    def drain(self):
+        super().drain()
+        while self.flushes and self.buffered() == 0:
+            self.reply(self.flushes.pop(), "ok")
 
 
 # %% numbers
 NUMBERS = {
-    "records a batch": 4,
-    "seconds until it blocks": 25.6,
+    "records per batch": 4,
+    "seconds until it blocks": 26.8,
 }

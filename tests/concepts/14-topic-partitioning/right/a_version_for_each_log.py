@@ -1,69 +1,84 @@
-"""The consumer notes for each log up to which version it is marked, and which logs a version needs.
+# about: The producer unpacks words with struct and sends barriers to the new partitions too; the consumer keeps a version for each partition.
 
-The producer computes the hash with struct and Java's signed numbers, and marks the new logs as well.
-"""
+# %% partition
+class BasicProducer(ProducerBase):
+    def partition_for(self, key, seq):
+        digest = self.hash(key.encode())
+        return (digest & 0x7FFFFFFF) % self.partitions
 
-# %% producer
-import struct
 
+# %% murmur
+class Murmur2Producer(BasicProducer):
+    def hash(self, data):
+        import struct
 
-class Producer(Sender):
-    """Marks all logs, also the new ones, with what it sends there first."""
-
-    def murmur2(self, data):
         words = struct.unpack(f"<{len(data) // 4}I", data[: len(data) // 4 * 4])
-        h = (SEED ^ len(data)) & BITS
+        h = (SEED ^ len(data)) & MASK
         for k in words:
-            k = (k * M) & BITS
+            k = (k * M) & MASK
             k ^= k >> 24
-            h = ((h * M) ^ (k * M)) & BITS
+            h = ((h * M) ^ (k * M)) & MASK
         rest = data[4 * len(words) :]
         for place, byte in reversed(list(enumerate(rest))):
             h ^= byte << (8 * place)
         if rest:
-            h = h * M & BITS
-        h = (h ^ (h >> 13)) * M & BITS
+            h = h * M & MASK
+        h = (h ^ (h >> 13)) * M & MASK
         return h ^ (h >> 15)
 
-    def log_of(self, key, seq):
-        name = key if key != HOT else key + "#" + str(seq % WAYS)
-        h = self.murmur2(name.encode())
-        return (h - 2**31 if h >= 2**31 else h) % self.logs
 
-    def on_write(self, msg):
-        self.append(self.log_of(msg.key, msg.value), msg.key, msg.value)
-
-    def on_topic(self, msg):
-        if msg.version <= self.version:
-            return
-        self.version, self.logs = msg.version, msg.logs
-        for log in range(self.logs):
-            self.mark(log, self.version, self.logs)
+# %% salt
+class SaltingProducer(Murmur2Producer):
+    def partition_for(self, key, seq):
+        if key == HOT_KEY:
+            key = f"{key}#{seq % SALTS}"
+        return super().partition_for(key, seq)
 
 
-# %% consumer
-class Consumer(Reader):
-    """Version v may begin when each log that was there before is marked with v or something newer."""
+# %% metadata
+class VersionedProducer(SaltingProducer):
+    def on_metadata(self, msg):
+        if msg.version > self.version:
+            self.resize(msg.version, msg.partitions)
 
-    def begin(self):
-        self.upto = self.disk.read("upto", default=[1] * 5)
-        self.needs = dict(self.disk.read("needs", default=[]))
 
-    def reached(self, log, version, total):
-        self.upto = [max(v, version) if at == log else v for at, v in enumerate(self.upto)]
+# %% barrier
+class Producer(VersionedProducer):
+    def resize(self, version, partitions):
+        super().resize(version, partitions)
+        for partition in range(partitions):
+            self.send(f"t{partition}", "barrier", version=version, total=partitions)
+
+
+# %% wait
+class WaitingConsumer(ConsumerBase):
+    def on_start(self):
+        self.upto, self.needs = [1] * 5, {}
+        super().on_start()
+
+    def record_barrier(self, partition, version, total):
+        self.upto[partition] = max(self.upto[partition], version)
         self.needs[version] = total
+
+    def can_process(self, version):
+        needed = self.upto[: self.needs.get(version, 0)]
+        return version == 1 or (needed != [] and min(needed) >= version)
+
+
+# %% crash
+class Consumer(WaitingConsumer):
+    def save_barriers(self):
         self.disk.write("upto", self.upto)
         self.disk.write("needs", list(self.needs.items()))
 
-    def may_process(self, version):
-        if version == 1:
-            return True
-        needed = self.upto[: self.needs.get(version, 0)]
-        return needed != [] and min(needed) >= version
+    def load_barriers(self):
+        self.upto = self.disk.read("upto", default=[1] * 5)
+        self.needs = dict(self.disk.read("needs", default=[]))
+        return []
 
 
 # %% numbers
 NUMBERS = {
-    "keys that move": 80.0,
-    "records a second": 25000,
+    "keys that move": 80,
+    "records a second": 25_000,
 }

@@ -1,49 +1,76 @@
 # design: A queue of waiting records and a set of running ones, whose minimum is committed.
-# %% tracker
-class Tracker(Reader):
-    def begin(self, offset):
-        self.position = offset
-        self.queue = []
-        self.running = set()
-        self.stopping = False
-
+# %% process
+class BasicConsumer(ConsumerBase):
     def on_records(self, msg):
-        if self.epoch and msg.offset == self.position:
-            self.queue.extend(msg.records)
-            self.position = msg.next
-            self.go_on()
+        self.waiting += msg.records
+        self.position = msg.next
+        self.dispatch()
 
-    def go_on(self):
-        while self.queue and self.free and not self.stopping:
-            if self.queue[0][0] >= self.committable() + WINDOW:
-                break
-            offset, ms = self.queue.pop(0)
-            self.running.add(offset)
-            self.work(offset, ms)
+    def dispatch(self):
+        while self.can_start():
+            self.start(self.waiting.pop(0))
 
-    def finished(self, offset):
-        self.running.discard(offset)
-        self.go_on()
 
+# %% stale
+class CheckingConsumer(BasicConsumer):
+    def on_records(self, msg):
+        if msg.offset == self.position:
+            super().on_records(msg)
+
+
+# %% commit
+class CommittingConsumer(CheckingConsumer):
     def committable(self):
-        return min([self.position, *self.running, *(offset for offset, _ in self.queue)])
-
-    def commit(self):
-        self.send("log", "commit", epoch=self.epoch, offset=self.committable())
+        return min([self.position, *self.running, *(offset for offset, _ in self.waiting)])
 
 
-# %% consumer
-class Consumer(Tracker):
+# %% window
+class WindowedConsumer(CommittingConsumer):
+    def can_start(self):
+        if not super().can_start():
+            return False
+        return not self.waiting[0][0] >= self.committable() + WINDOW
+
+
+# %% assign
+class AssignedConsumer(WindowedConsumer):
     def on_assigned(self, msg):
-        if msg.epoch <= self.epoch:
-            return
-        self.epoch = msg.epoch
-        if msg.offset is None:
-            self.send("duty", "reset", offset=msg.first)
-        self.begin(msg.first if msg.offset is None else msg.offset)
+        if msg.epoch > self.epoch:
+            self.epoch = msg.epoch
+            self.start_at(self.starting_offset(msg))
 
+    def start_at(self, offset):
+        self.position = offset
+        self.waiting = []
+        self.running = set()
+
+
+# %% release
+class ReleasingConsumer(AssignedConsumer):
+    def on_revoke(self, msg):
+        self.revoked = True
+        if not self.running:
+            self.send("log", "released", epoch=self.epoch, offset=self.committable())
+
+    def can_start(self):
+        return not self.revoked and super().can_start()
+
+    def start_at(self, offset):
+        super().start_at(offset)
+        self.revoked = False
+
+
+# %% epoch
+class FencedConsumer(ReleasingConsumer):
     def on_revoke(self, msg):
         if msg.epoch == self.epoch:
-            self.stopping = True
-            if not self.running:
-                self.send("log", "released", epoch=self.epoch, offset=self.committable())
+            super().on_revoke(msg)
+
+
+# %% reset
+class Consumer(FencedConsumer):
+    def starting_offset(self, msg):
+        if msg.offset is not None:
+            return msg.offset
+        self.send("oncall", "reset", offset=msg.first)
+        return msg.first

@@ -1,52 +1,92 @@
 # design: One ordered table of unfinished records, overlapping answers trimmed, and a phase.
-# %% tracker
-class Tracker(Reader):
-    def begin(self, offset):
-        self.position = offset
-        self.table = {}  # offset -> ms, or None once a worker has it
-        self.phase = "working" if self.epoch else "idle"
-
+# %% process
+class BasicConsumer(ConsumerBase):
     def on_records(self, msg):
-        if self.phase != "working" or not msg.offset <= self.position < msg.next:
-            return
-        self.table.update((offset, ms) for offset, ms in msg.records if offset >= self.position)
+        self.waiting += msg.records
         self.position = msg.next
-        self.go_on()
+        self.dispatch()
 
-    def go_on(self):
-        if self.phase != "working":
-            return
-        limit = self.committable() + WINDOW
-        ready = [(at, ms) for at, ms in self.table.items() if ms is not None and at < limit]
-        for offset, ms in ready[: self.free]:
-            self.table[offset] = None
-            self.work(offset, ms)
+    def dispatch(self):
+        while self.can_start():
+            self.start(self.waiting.pop(0))
 
-    def finished(self, offset):
+
+# %% stale
+class CheckingConsumer(BasicConsumer):
+    def on_records(self, msg):
+        if self.epoch and msg.offset <= self.position < msg.next:
+            self.waiting += [record for record in msg.records if record[0] >= self.position]
+            self.position = msg.next
+            self.dispatch()
+
+
+# %% commit
+class CommittingConsumer(CheckingConsumer):
+    def on_start(self):
+        self.table = {}  # every unfinished offset, in order
+        super().on_start()
+
+    def dispatch(self):
+        self.table |= dict(self.waiting)
+        super().dispatch()
+
+    def record_done(self, offset):
         self.table.pop(offset, None)
-        self.go_on()
+        super().record_done(offset)
 
     def committable(self):
         return next(iter(self.table), self.position)
 
-    def commit(self):
-        if self.phase != "idle":
-            self.send("log", "commit", epoch=self.epoch, offset=self.committable())
+
+# %% window
+class WindowedConsumer(CommittingConsumer):
+    def can_start(self):
+        return super().can_start() and self.waiting[0][0] - self.committable() < WINDOW
 
 
-# %% consumer
-class Consumer(Tracker):
+# %% assign
+class AssignedConsumer(WindowedConsumer):
     def on_assigned(self, msg):
-        if msg.epoch > self.epoch:
-            self.epoch, start = msg.epoch, msg.offset
-            if start is None:
-                start = msg.first
-                self.send("duty", "reset", offset=start)
-            self.begin(start)
+        if msg.epoch <= self.epoch:
+            return
+        self.epoch = msg.epoch
+        self.start_at(self.starting_offset(msg))
+
+    def start_at(self, offset):
+        self.position, self.waiting, self.running, self.table = offset, [], set(), {}
+
+
+# %% release
+class ReleasingConsumer(AssignedConsumer):
+    def on_start(self):
+        self.phase = "idle"
+        super().on_start()
+
+    def start_at(self, offset):
+        super().start_at(offset)
+        self.phase = "working"
+
+    def can_start(self):
+        return self.phase == "working" and super().can_start()
 
     def on_revoke(self, msg):
-        if msg.epoch != self.epoch:
-            return
-        self.phase = "draining" if self.free < WORKERS else "idle"
+        self.phase = "draining" if self.running else "idle"
         if self.phase == "idle":
             self.send("log", "released", epoch=self.epoch, offset=self.committable())
+
+
+# %% epoch
+class FencedConsumer(ReleasingConsumer):
+    def on_revoke(self, msg):
+        if msg.epoch == self.epoch:
+            super().on_revoke(msg)
+
+
+# %% reset
+class Consumer(FencedConsumer):
+    def starting_offset(self, msg):
+        start = msg.offset
+        if start is None:
+            start = msg.first
+            self.send("oncall", "reset", offset=start)
+        return start

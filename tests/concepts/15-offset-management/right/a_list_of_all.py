@@ -1,65 +1,96 @@
-# about: A right answer built in another way: one dictionary of all records that came, which says of each whether it waits, runs or is done; at a handover it first does all that has come.
+# about: A right answer built in another way: one dictionary of all unfinished records, and at a handover it first finishes all that it has fetched.
 
-# %% tracker
-class Tracker(Reader):
-    """Keeps all records from the lowest unfinished one on, in order, with their states."""
-
-    def begin(self, offset):
-        self.position = offset
-        self.records = {}
-        self.released = False
-
+# %% process
+class BasicConsumer(ConsumerBase):
     def on_records(self, msg):
-        if self.released:
-            return
-        if msg.offset <= self.position < msg.next:  # some of them are new, and none is left out
-            new = [record for record in msg.records if record[0] >= self.position]
-            self.records |= {offset: ["waits", ms] for offset, ms in new}
+        self.waiting += msg.records
+        self.position = msg.next
+        self.dispatch()
+
+    def dispatch(self):
+        while self.can_start():
+            self.start(self.waiting.pop(0))
+
+
+# %% stale
+class CheckingConsumer(BasicConsumer):
+    def on_records(self, msg):
+        if self.epoch and msg.offset <= self.position < msg.next:
+            self.waiting += [record for record in msg.records if record[0] >= self.position]
             self.position = msg.next
-        self.go_on()
+            self.dispatch()
 
-    def go_on(self):
-        for offset, record in self.records.items():
-            if offset >= self.committable() + WINDOW or not self.free:
-                break
-            if record[0] == "waits":
-                record[0] = "runs"
-                self.work(offset, record[1])
 
-    def finished(self, offset):
-        self.records[offset][0] = "done"
-        while self.records and self.records[self.committable()][0] == "done":
-            del self.records[self.committable()]
-        self.go_on()
+# %% commit
+class CommittingConsumer(CheckingConsumer):
+    def on_start(self):
+        self.table = {}  # every unfinished offset, in order
+        super().on_start()
+
+    def dispatch(self):
+        self.table |= dict(self.waiting)
+        super().dispatch()
+
+    def record_done(self, offset):
+        self.table.pop(offset, None)
+        super().record_done(offset)
 
     def committable(self):
-        return next(iter(self.records), self.position)
-
-    def commit(self):
-        self.send("log", "commit", epoch=self.epoch, offset=self.committable())
+        return next(iter(self.table), self.position)
 
 
-# %% consumer
-class Consumer(Tracker):
-    """Hands over when all that has come is done."""
+# %% window
+class WindowedConsumer(CommittingConsumer):
+    def can_start(self):
+        return super().can_start() and self.waiting[0][0] - self.committable() < WINDOW
 
+
+# %% assign
+class AssignedConsumer(WindowedConsumer):
     def on_assigned(self, msg):
-        if msg.epoch > self.epoch:
-            self.epoch = msg.epoch
-            start = msg.offset
-            if start is None:
-                start = msg.first
-                self.send("duty", "reset", offset=start)
-            self.begin(start)
+        if msg.epoch <= self.epoch:
+            return
+        self.epoch = msg.epoch
+        self.start_at(self.starting_offset(msg))
 
+    def start_at(self, offset):
+        self.position, self.waiting, self.running, self.table = offset, [], set(), {}
+
+
+# %% release
+class ReleasingConsumer(AssignedConsumer):
     def on_revoke(self, msg):
-        if msg.epoch == self.epoch and not self.records:
-            self.released = True
-            self.send("log", "released", epoch=msg.epoch, offset=self.position)
+        if not self.table:
+            self.revoked = True
+            self.send("log", "released", epoch=self.epoch, offset=self.position)
+
+    def on_records(self, msg):
+        if not self.revoked:
+            super().on_records(msg)
+
+    def start_at(self, offset):
+        self.revoked = False
+        super().start_at(offset)
+
+
+# %% epoch
+class FencedConsumer(ReleasingConsumer):
+    def on_revoke(self, msg):
+        if msg.epoch == self.epoch:
+            super().on_revoke(msg)
+
+
+# %% reset
+class Consumer(FencedConsumer):
+    def starting_offset(self, msg):
+        if msg.offset is not None:
+            return msg.offset
+        self.send("oncall", "reset", offset=msg.first)
+        return msg.first
 
 
 # %% numbers
 NUMBERS = {
-    "records done again": 2000,
+    "records repeated": 2000,
     "hours to catch up": 12,
 }

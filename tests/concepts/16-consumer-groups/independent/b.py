@@ -1,5 +1,76 @@
 # design: Greedy levelling, an owner per partition, a retry timer, and per-partition fences.
-# %% assign
+# %% process
+class Processor(ConsumerBase):
+    def on_start(self):
+        super().on_start()
+        self.fences = {}  # partition -> newest generation in which it was given back
+        self.working = self.lost = False
+
+    def drop(self, partitions):
+        last = {p: self.positions.pop(p) for p in list(partitions) if p in self.positions}
+        self.buffer = [record for record in self.buffer if record[0] not in last]
+        return last
+
+    def on_records(self, msg):
+        for p, first, count in msg.found:
+            if p in self.positions:
+                wanted = self.positions[p] + sum(q == p for q, _ in self.buffer)
+                if first <= wanted:
+                    self.buffer.extend((p, offset) for offset in range(wanted, first + count))
+        self.schedule()
+
+    def schedule(self):
+        if self.buffer and not self.working:
+            self.working = True
+            self.set_timer("work", WORK)
+
+    def on_timer_work(self):
+        self.working = False
+        if self.buffer:
+            p, offset = self.buffer.pop(0)
+            self.positions[p] = offset + 1
+            self.send("db", "effect", generation=self.generation, partition=p, offset=offset)
+        self.schedule()
+
+    def commit(self, positions):
+        for p in sorted(positions):
+            fields = {"partition": p, "offset": positions[p]}
+            self.send("coord", "commit", generation=self.generation, **fields)
+
+
+# %% revoke
+class Revoker(Processor):
+    def on_revoke(self, msg):
+        if msg.generation >= self.generation:
+            for p in msg.partitions:
+                self.fences[p] = max(self.fences.get(p, 0), msg.generation)
+            self.commit(self.drop(msg.partitions))
+            self.reply(msg, "revoked", generation=msg.generation, partitions=msg.partitions)
+
+    def on_unknown(self, msg):
+        self.drop(self.positions)
+        self.lost = True
+        self.on_timer_rejoin()
+
+    def on_timer_rejoin(self):
+        if self.lost:
+            self.send("coord", "join")
+            self.set_timer("rejoin", 2 * HEARTBEAT)
+
+
+# %% outdated
+class Consumer(Revoker):
+    def on_assign(self, msg):
+        if msg.generation <= self.generation:
+            return
+        self.generation, self.lost = msg.generation, False
+        self.drop(set(self.positions) - set(msg.offsets))
+        for p, offset in msg.offsets.items():
+            if self.fences.get(p, 0) < msg.generation:
+                self.positions.setdefault(p, offset)
+
+
+# %% sticky
 def sticky_assign(previous, members, partitions):
     shares = {member: set() for member in sorted(members)}
     if not shares:
@@ -24,27 +95,24 @@ def sticky_assign(previous, members, partitions):
         shares[poor].add(p)
 
 
-class Assignor(Node):
-    def on_assign(self, msg):
-        previous, members, partitions = msg.value
-        previous = {member: set(mine) for member, mine in previous.items()}
-        found = sticky_assign(previous, list(members), list(partitions))
-        self.reply(msg, "ok", value={member: sorted(mine) for member, mine in found.items()})
+class StickyAssignor(AssignorBase):
+    def assign(self, owned, partitions):
+        return sticky_assign(owned, list(owned), partitions)
 
 
-# %% coordinator
-class GroupCoordinator(Node):
-    partitions = 12
-    role = "coordinator"
-    shows = ("generation",)
-
+# %% join
+class Rebalancer(CoordinatorBase):
     def on_start(self):
+        super().on_start()
         self.generation, offsets = self.disk.read("state", default=(0, []))
         self.offsets = dict(offsets)
         self.members = {}  # member -> whether it is in the current generation
         self.owner = {}
         self.plan = None
         self.joins = set()
+
+    def data_views(self):
+        return []  # the given ones expect sets in self.members
 
     def persist(self):
         self.disk.write("state", (self.generation, list(self.offsets.items())))
@@ -115,6 +183,19 @@ class GroupCoordinator(Node):
                 del self.owner[p]
             self.conclude()
 
+
+# %% barrier
+class CooperativeRebalancer(Rebalancer):
+    pass
+
+
+# %% session
+class SessionTracker(CooperativeRebalancer):
+    pass
+
+
+# %% fence
+class FencingCoordinator(SessionTracker):
     def on_commit(self, msg):
         if msg.generation != self.generation:
             self.reply(msg, "committed", status="stale_generation")
@@ -127,66 +208,11 @@ class GroupCoordinator(Node):
             self.reply(msg, "committed", status="ok")
 
 
-# %% member
-class Member(Consumer):
-    def on_start(self):
-        super().on_start()
-        self.fences = {}  # partition -> newest generation in which it was given back
-        self.working = self.lost = False
+# %% resend
+class RetryingCoordinator(FencingCoordinator):
+    pass
 
-    def drop(self, partitions):
-        last = {p: self.positions.pop(p) for p in list(partitions) if p in self.positions}
-        self.buffer = [record for record in self.buffer if record[0] not in last]
-        return last
 
-    def on_assign(self, msg):
-        if msg.generation <= self.generation:
-            return
-        self.generation, self.lost = msg.generation, False
-        self.drop(set(self.positions) - set(msg.offsets))
-        for p, offset in msg.offsets.items():
-            if self.fences.get(p, 0) < msg.generation:
-                self.positions.setdefault(p, offset)
-
-    def on_revoke(self, msg):
-        if msg.generation >= self.generation:
-            for p in msg.partitions:
-                self.fences[p] = max(self.fences.get(p, 0), msg.generation)
-            self.commit(self.drop(msg.partitions))
-            self.reply(msg, "revoked", generation=msg.generation, partitions=msg.partitions)
-
-    def on_unknown(self, msg):
-        self.drop(self.positions)
-        self.lost = True
-        self.on_timer_rejoin()
-
-    def on_timer_rejoin(self):
-        if self.lost:
-            self.send("coord", "join")
-            self.set_timer("rejoin", 2 * HEARTBEAT)
-
-    def on_records(self, msg):
-        for p, first, count in msg.found:
-            if p in self.positions:
-                wanted = self.positions[p] + sum(q == p for q, _ in self.buffer)
-                if first <= wanted:
-                    self.buffer.extend((p, offset) for offset in range(wanted, first + count))
-        self.schedule()
-
-    def schedule(self):
-        if self.buffer and not self.working:
-            self.working = True
-            self.set_timer("work", WORK)
-
-    def on_timer_work(self):
-        self.working = False
-        if self.buffer:
-            p, offset = self.buffer.pop(0)
-            self.positions[p] = offset + 1
-            self.send("db", "effect", generation=self.generation, partition=p, offset=offset)
-        self.schedule()
-
-    def commit(self, positions):
-        for p in sorted(positions):
-            fields = {"partition": p, "offset": positions[p]}
-            self.send("coord", "commit", generation=self.generation, **fields)
+# %% persist
+class Coordinator(RetryingCoordinator):
+    pass

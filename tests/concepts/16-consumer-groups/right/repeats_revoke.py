@@ -1,6 +1,49 @@
 # A coordinator that reconciles every 100 ms, and repeats each unanswered revoke on every tick.
+# %% process
+class Processor(ConsumerBase):
+    def on_records(self, msg):
+        idle = not self.buffer
+        fetched = [(i, p, first + i) for p, first, count in msg.found for i in range(count)]
+        self.buffer += [(p, offset) for _, p, offset in sorted(fetched)]  # take turns
+        if idle:
+            self.set_timer("work", WORK)
 
-# %% assign
+    def on_timer_work(self):
+        while self.buffer:
+            p, offset = self.buffer.pop(0)
+            if self.positions.get(p) == offset:
+                self.positions[p] += 1
+                self.send("db", "effect", generation=self.generation, partition=p, offset=offset)
+                return self.set_timer("work", WORK)
+
+    def commit(self, positions):
+        for p in sorted(positions):
+            self.send(
+                "coord", "commit", generation=self.generation, partition=p, offset=positions[p]
+            )
+
+
+# %% revoke
+class Revoker(Processor):
+    def on_revoke(self, msg):
+        if msg.generation == self.generation:
+            self.commit({p: self.positions.pop(p) for p in msg.partitions if p in self.positions})
+            self.reply(msg, "revoked", generation=msg.generation, partitions=msg.partitions)
+
+    def on_unknown(self, msg):
+        self.positions = {}
+        self.send("coord", "join")
+
+
+# %% outdated
+class Consumer(Revoker):
+    def on_assign(self, msg):
+        if msg.generation > self.generation:
+            kept = {p: at for p, at in self.positions.items() if p in msg.offsets}
+            self.generation, self.positions = msg.generation, {**msg.offsets, **kept}
+
+
+# %% sticky
 def sticky_assign(previous, members, partitions):
     """Keep everything, give orphans to the poorest, then move from the richest to the poorest."""
     result = {m: set(previous.get(m, ())) & set(partitions) for m in sorted(members)}
@@ -19,25 +62,15 @@ def sticky_assign(previous, members, partitions):
     return result
 
 
-class Assignor(Node):
-    """Lets the check below call your function."""
-
-    def on_assign(self, msg):
-        previous, members, partitions = msg.value
-        previous = {member: set(mine) for member, mine in previous.items()}
-        found = sticky_assign(previous, list(members), list(partitions))
-        self.reply(msg, "ok", value={member: sorted(mine) for member, mine in found.items()})
+class StickyAssignor(AssignorBase):
+    def assign(self, owned, partitions):
+        return sticky_assign(owned, list(owned), partitions)
 
 
-# %% coordinator
-class GroupCoordinator(Node):
-    """A reconciliation loop: handlers only record facts, and a 100 ms tick acts on them."""
-
-    partitions = 12  # numbered from 0; the scenario sets this
-    role = "coordinator"
-    shows = ("generation",)  # shown under the node in the player
-
+# %% join
+class Rebalancer(CoordinatorBase):
     def on_start(self):
+        super().on_start()
         self.disk.sync()
         self.generation = self.disk.read("generation", default=0)
         self.offset = [self.disk.read(f"offset-{p}", default=0) for p in range(self.partitions)]
@@ -77,15 +110,6 @@ class GroupCoordinator(Node):
         if msg.generation == self.generation:
             self.release(msg.src, msg.partitions)
 
-    def on_commit(self, msg):
-        if (msg.generation, msg.src) != (self.generation, self.owner.get(msg.partition)):
-            return self.reply(msg, "committed", status="not_owner")
-        if msg.offset > self.offset[msg.partition]:
-            self.offset[msg.partition] = msg.offset
-            self.disk.write(f"offset-{msg.partition}", msg.offset)
-            self.disk.sync()
-        self.reply(msg, "committed", status="ok")
-
     def held(self, member):
         return {p for p, m in self.owner.items() if m == member}
 
@@ -118,44 +142,36 @@ class GroupCoordinator(Node):
         self.behind = set()
 
 
-# %% member
-class Member(Consumer):
-    """Never cleans its buffer: a record is checked against the position just before it is used."""
+# %% barrier
+class CooperativeRebalancer(Rebalancer):
+    pass
 
-    def on_assign(self, msg):
-        if msg.generation > self.generation:
-            kept = {p: at for p, at in self.positions.items() if p in msg.offsets}
-            self.generation, self.positions = msg.generation, {**msg.offsets, **kept}
 
-    def on_revoke(self, msg):
-        if msg.generation == self.generation:
-            self.commit({p: self.positions.pop(p) for p in msg.partitions if p in self.positions})
-            self.reply(msg, "revoked", generation=msg.generation, partitions=msg.partitions)
+# %% session
+class SessionTracker(CooperativeRebalancer):
+    pass
 
-    def on_unknown(self, msg):
-        self.positions = {}
-        self.send("coord", "join")
 
-    def on_records(self, msg):
-        idle = not self.buffer
-        fetched = [(i, p, first + i) for p, first, count in msg.found for i in range(count)]
-        self.buffer += [(p, offset) for _, p, offset in sorted(fetched)]  # take turns
-        if idle:
-            self.set_timer("work", WORK)
+# %% fence
+class FencingCoordinator(SessionTracker):
+    def on_commit(self, msg):
+        if (msg.generation, msg.src) != (self.generation, self.owner.get(msg.partition)):
+            return self.reply(msg, "committed", status="not_owner")
+        if msg.offset > self.offset[msg.partition]:
+            self.offset[msg.partition] = msg.offset
+            self.disk.write(f"offset-{msg.partition}", msg.offset)
+            self.disk.sync()
+        self.reply(msg, "committed", status="ok")
 
-    def on_timer_work(self):
-        while self.buffer:
-            p, offset = self.buffer.pop(0)
-            if self.positions.get(p) == offset:
-                self.positions[p] += 1
-                self.send("db", "effect", generation=self.generation, partition=p, offset=offset)
-                return self.set_timer("work", WORK)
 
-    def commit(self, positions):
-        for p in sorted(positions):
-            self.send(
-                "coord", "commit", generation=self.generation, partition=p, offset=positions[p]
-            )
+# %% resend
+class RetryingCoordinator(FencingCoordinator):
+    pass
+
+
+# %% persist
+class Coordinator(RetryingCoordinator):
+    pass
 
 
 # %% numbers

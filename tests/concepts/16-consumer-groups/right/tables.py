@@ -1,8 +1,69 @@
 # A table of partitions instead of sets of members; one timer that looks after sessions; a log on
 # disk, and commits that share its syncs; a member that finishes what it has in hand before it
 # gives back.
+# %% process
+class Processor(ConsumerBase):
+    def on_start(self):
+        super().on_start()
+        self.leaving = ()
 
-# %% assign
+    def give_back_when_done(self):
+        if not self.leaving or any(p in self.leaving for p, _ in self.buffer):
+            return
+        self.commit({p: self.positions.pop(p) for p in self.leaving if p in self.positions})
+        self.send("coord", "revoked", generation=self.generation, partitions=self.leaving)
+        self.leaving = ()
+
+    def on_records(self, msg):
+        idle = not self.buffer
+        for p, first, count in msg.found:
+            held = p in self.positions and p not in self.leaving
+            if idle and held and first == self.positions[p]:
+                self.buffer += [(p, first + n) for n in range(count)]
+        if idle and self.buffer:
+            self.set_timer("work", WORK)
+
+    def on_timer_work(self):
+        if self.buffer:
+            p, offset = self.buffer.pop(0)
+            self.send("db", "effect", partition=p, offset=offset, generation=self.generation)
+            self.positions[p] = offset + 1
+            self.give_back_when_done()
+            self.set_timer("work", WORK)
+
+    def commit(self, positions):
+        for p, offset in positions.items():
+            self.send("coord", "commit", generation=self.generation, partition=p, offset=offset)
+
+
+# %% revoke
+class Revoker(Processor):
+    def on_revoke(self, msg):
+        if msg.generation == self.generation:
+            self.leaving = msg.partitions
+            self.buffer.sort(key=lambda item: item[0] not in self.leaving)  # those first
+            self.give_back_when_done()
+
+    def on_unknown(self, msg):
+        self.positions, self.buffer, self.leaving = {}, [], ()
+        self.send("coord", "join")
+
+
+# %% outdated
+class Consumer(Revoker):
+    def on_assign(self, msg):
+        if msg.generation <= self.generation:
+            return
+        self.generation, self.leaving = msg.generation, ()
+        for p in list(self.positions):
+            if p not in msg.offsets:
+                del self.positions[p]
+        for p, begin in msg.offsets.items():
+            self.positions.setdefault(p, begin)
+        self.buffer = [item for item in self.buffer if item[0] in self.positions]
+
+
+# %% sticky
 def sticky_assign(previous, members, partitions):
     """Return {member: set of partitions}; previous, in the same form, is what they had."""
     hands = {member: [p for p in partitions if p in previous.get(member, ())] for member in members}
@@ -23,24 +84,15 @@ def sticky_assign(previous, members, partitions):
     return {member: set(hand) for member, hand in hands.items()}
 
 
-class Assignor(Node):
-    """Puts the questions of the check below to your function."""
-
-    def on_assign(self, msg):
-        previous, members, partitions = msg.value
-        previous = {member: set(mine) for member, mine in previous.items()}
-        found = sticky_assign(previous, list(members), list(partitions))
-        self.reply(msg, "ok", value={member: sorted(mine) for member, mine in found.items()})
+class StickyAssignor(AssignorBase):
+    def assign(self, owned, partitions):
+        return sticky_assign(owned, list(owned), partitions)
 
 
-# %% coordinator
-class GroupCoordinator(Node):
-    """Gives each partition to one member in each generation, and keeps the offsets."""
-
-    partitions = 12
-    shows = ("generation",)
-
+# %% join
+class Rebalancer(CoordinatorBase):
     def on_start(self):
+        super().on_start()
         self.generation, self.offsets = 0, {}
         for what, value in self.disk.read("log", default=[]):
             if what == "generation":
@@ -134,6 +186,19 @@ class GroupCoordinator(Node):
         begin = {p: self.offsets.get(p, 0) for p in self.mine(member)}
         self.send(member, "assign", generation=self.generation, offsets=begin)
 
+
+# %% barrier
+class CooperativeRebalancer(Rebalancer):
+    pass
+
+
+# %% session
+class SessionTracker(CooperativeRebalancer):
+    pass
+
+
+# %% fence
+class FencingCoordinator(SessionTracker):
     def on_commit(self, msg):
         if msg.generation != self.generation or msg.src not in self.seen:
             self.reply(msg, "committed", status="stale_generation")
@@ -158,63 +223,18 @@ class GroupCoordinator(Node):
         self.flush()
 
 
-# %% member
-class Member(Consumer):
-    """Works on the partitions that it is given, and gives back what it is asked for."""
+# %% resend
+class RetryingCoordinator(FencingCoordinator):
+    pass
 
-    def on_start(self):
-        super().on_start()
-        self.leaving = ()
 
-    def on_assign(self, msg):
-        if msg.generation <= self.generation:
-            return
-        self.generation, self.leaving = msg.generation, ()
-        for p in list(self.positions):
-            if p not in msg.offsets:
-                del self.positions[p]
-        for p, begin in msg.offsets.items():
-            self.positions.setdefault(p, begin)
-        self.buffer = [item for item in self.buffer if item[0] in self.positions]
-
-    def on_revoke(self, msg):
-        if msg.generation == self.generation:
-            self.leaving = msg.partitions
-            self.buffer.sort(key=lambda item: item[0] not in self.leaving)  # those first
-            self.give_back_when_done()
-
-    def give_back_when_done(self):
-        if not self.leaving or any(p in self.leaving for p, _ in self.buffer):
-            return
-        self.commit({p: self.positions.pop(p) for p in self.leaving if p in self.positions})
-        self.send("coord", "revoked", generation=self.generation, partitions=self.leaving)
-        self.leaving = ()
-
-    def on_unknown(self, msg):
-        self.positions, self.buffer, self.leaving = {}, [], ()
-        self.send("coord", "join")
-
-    def on_records(self, msg):
-        idle = not self.buffer
-        for p, first, count in msg.found:
-            held = p in self.positions and p not in self.leaving
-            if idle and held and first == self.positions[p]:
-                self.buffer += [(p, first + n) for n in range(count)]
-        if idle and self.buffer:
-            self.set_timer("work", WORK)
-
-    def on_timer_work(self):
-        if self.buffer:
-            p, offset = self.buffer.pop(0)
-            self.send("db", "effect", partition=p, offset=offset, generation=self.generation)
-            self.positions[p] = offset + 1
-            self.give_back_when_done()
-            self.set_timer("work", WORK)
-
-    def commit(self, positions):
-        for p, offset in positions.items():
-            self.send("coord", "commit", generation=self.generation, partition=p, offset=offset)
+# %% persist
+class Coordinator(RetryingCoordinator):
+    pass
 
 
 # %% numbers
-NUMBERS = {"cooperative, partition-seconds": 24, "static ids break even, s": 1.0}
+NUMBERS = {
+    "cooperative, partition-seconds": 24,
+    "static ids break even, s": 1,
+}

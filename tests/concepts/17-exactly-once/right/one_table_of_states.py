@@ -1,73 +1,128 @@
 # about: A right answer built in another way: logs keep a table by transaction, the coordinator a state for each.
-
-# %% log
-class Log(Shelf):
-    """Sorts results by transaction, and shows them in the order in which these began."""
-
+# %% append
+class BasicPartition(PartitionBase):
     def on_write(self, msg):
-        if self.marks.get(msg.epoch, True):
-            if msg.epoch not in [epoch for epoch, _ in self.results]:
-                self.results.append((msg.epoch, msg.value))
-                self.save()
+        self.records.append((msg.epoch, msg.value))
+        self.save()
+        self.reply(msg, "written", epoch=msg.epoch)
+
+
+# %% retry
+class DeduplicatingPartition(BasicPartition):
+    def on_write(self, msg):
+        if any(epoch == msg.epoch for epoch, _ in self.records):
             self.reply(msg, "written", epoch=msg.epoch)
         else:
-            self.reply(msg, "fenced", epoch=msg.epoch)
+            super().on_write(msg)
 
-    def on_mark(self, msg):
-        if msg.epoch not in self.marks:
-            self.marks[msg.epoch] = msg.commit
+
+# %% markers
+class MarkedPartition(DeduplicatingPartition):
+    def on_marker(self, msg):
+        if msg.epoch not in self.markers:
+            self.markers[msg.epoch] = msg.commit
             self.save()
         self.reply(msg, "marked", epoch=msg.epoch)
 
-    def visible(self):
-        open_ones = [n for n, (epoch, _) in enumerate(self.results) if epoch not in self.marks]
-        end = min(open_ones, default=len(self.results))
-        return [value for epoch, value in self.results[:end] if self.marks[epoch]]
+    def readable(self):
+        return [value for epoch, value in self.records if self.markers.get(epoch, False)]
 
 
-# %% coordinator
-class Coordinator(Desk):
-    """Counts, for each decision, the logs that still have to hear it."""
+# %% stable
+class StablePartition(MarkedPartition):
+    def last_stable_offset(self):
+        undecided = [i for i, (epoch, _) in enumerate(self.records) if epoch not in self.markers]
+        return min(undecided, default=len(self.records))
 
-    def begin(self):
-        self.left = {epoch: [*LOGS] for epoch in self.decided}
-        self.wanted = {}
+    def readable(self):
+        return [v for epoch, v in self.records[: self.last_stable_offset()] if self.markers[epoch]]
 
+
+# %% fence
+class Partition(StablePartition):
+    def on_write(self, msg):
+        if self.markers.get(msg.epoch) is False:
+            self.reply(msg, "fenced", epoch=msg.epoch)
+        else:
+            super().on_write(msg)
+
+
+# %% commit
+class BasicCoordinator(CoordinatorBase):
     def on_begin(self, msg):
-        if self.epoch > 0 and self.epoch not in self.decided:
-            self.decide(self.epoch, False)
-        self.epoch = self.epoch + 1
+        self.epoch += 1
         self.save()
         self.reply(msg, "begun", epoch=self.epoch)
 
-    def on_end(self, msg):
-        if msg.epoch not in self.decided:
-            self.decide(msg.epoch, True)
-        if not self.decided[msg.epoch]:
-            self.reply(msg, "fenced", epoch=msg.epoch)
-        elif self.left[msg.epoch]:
-            self.wanted[msg.epoch] = msg
-        else:
-            self.reply(msg, "ended", epoch=msg.epoch)
-
     def decide(self, epoch, commit):
-        self.decided[epoch], self.left[epoch] = commit, [*LOGS]
+        self.decisions[epoch] = commit
         self.save()
-        self.tell(epoch)
+        self.send_markers(epoch)
+
+    def on_end_txn(self, msg):
+        self.decide(msg.epoch, True)
+        self.acknowledge(msg)
+
+
+# %% abort
+class AbortingCoordinator(BasicCoordinator):
+    def decide(self, epoch, commit):
+        if epoch not in self.decisions:
+            super().decide(epoch, commit)
+
+    def on_begin(self, msg):
+        if self.epoch > 0:
+            self.decide(self.epoch, False)
+        super().on_begin(msg)
+
+    def on_end_txn(self, msg):
+        self.decide(msg.epoch, True)
+        if self.decisions[msg.epoch]:
+            self.acknowledge(msg)
+        else:
+            self.reply(msg, "fenced", epoch=msg.epoch)
+
+
+# %% confirm
+class ConfirmingCoordinator(AbortingCoordinator):
+    def on_start(self):
+        self.left, self.wanted = {}, {}  # by epoch: the partitions to confirm it; its request
+        super().on_start()
+
+    def missing(self, epoch):
+        return self.left.setdefault(epoch, [*PARTITIONS])
+
+    def is_confirmed(self, epoch):
+        return not self.missing(epoch)
+
+    def acknowledge(self, request):
+        if self.missing(request.epoch):
+            self.wanted[request.epoch] = request
+        else:
+            super().acknowledge(request)
 
     def on_marked(self, msg):
-        if msg.src in self.left[msg.epoch]:
+        if msg.src in self.missing(msg.epoch):
             self.left[msg.epoch].remove(msg.src)
-        if not self.left[msg.epoch] and msg.epoch in self.wanted:
-            self.reply(self.wanted.pop(msg.epoch), "ended", epoch=msg.epoch)
+        if msg.epoch in self.wanted:
+            self.acknowledge(self.wanted.pop(msg.epoch))
 
-    def look(self):
-        for epoch in [epoch for epoch, logs in self.left.items() if logs]:
-            self.tell(epoch)
+
+# %% resend
+class Coordinator(ConfirmingCoordinator):
+    def resend_markers(self):
+        for epoch in self.decisions:
+            if not self.is_confirmed(epoch):
+                self.send_markers(epoch)
 
 
 # %% numbers
-NUMBERS = {"crashes that double results": 4}
+NUMBERS = {
+    "crashes that double results": 4,
+}
+
 
 # %% choices
-CHOICES = {"transaction.timeout.ms": "longer than the longest outage"}
+CHOICES = {
+    "transaction.timeout.ms": "longer than the longest outage",
+}

@@ -1,51 +1,100 @@
 # design: An index of values, one sync for each change, and a queue that keeps room for a merge.
-# %% store
-class Store(Files):
-    def recover(self):
-        self.disk.sync()  # what a crash left in the page cache
-        self.index, self.queue = {}, []
-        for number in self.manifest:
-            self.index.update(self.records(number))
-        self.discard([number for number in self.found if number not in self.manifest])
-
-    def discard(self, numbers):
-        for number in numbers:
-            self.remove(number)
-            self.sync(number)
-
+# %% put
+class BasicStore(StoreBase):
     def on_put(self, msg):
-        self.queue.append(msg)
-        self.drain()
+        self.append_to_log(msg.key, msg.value)
+        self.index[msg.key] = msg.value
+        self.reply(msg, "ok")
 
     def on_delete(self, msg):
         self.on_put(msg)
 
-    def drain(self):
-        while self.queue and self.used + KEYS < ROOM:
-            msg = self.queue.pop(0)
-            if len(self.records(self.manifest[-1])) >= SEGMENT:
-                self.publish([*self.manifest, self.new()])
-            self.add(self.manifest[-1], msg.key, msg.value)
-            self.sync(self.manifest[-1])
-            self.index[msg.key] = msg.value
-            self.reply(msg, "ok")
-
     def on_get(self, msg):
         self.reply(msg, "ok", value=self.index.get(msg.key))
 
-    def merge(self, count):
-        self.inputs, self.output = self.manifest[-1 - count : -1], self.new()
-        newest = {}
-        for number in self.inputs:
-            newest.update(self.records(number))
-        oldest = self.inputs[0] == self.manifest[0]
-        for key, value in newest.items():
-            if value is not None or not oldest:
-                self.add(self.output, key, value)
-        self.sync_later(self.output)
 
-    def merged(self):
-        at = self.manifest.index(self.inputs[0])
-        self.publish([*self.manifest[:at], self.output, *self.manifest[at + len(self.inputs) :]])
-        self.discard(self.inputs)
+# %% roll
+class SegmentedStore(BasicStore):
+    def append_to_log(self, key, value):
+        if len(self.read_segment(self.manifest[-1])) >= SEGMENT_SIZE:
+            self.save_manifest([*self.manifest, self.new_segment()])
+        super().append_to_log(key, value)
+
+
+# %% recover
+class RecoveringStore(SegmentedStore):
+    def recover(self):
+        for segment in self.manifest:
+            self.index.update(self.read_segment(segment))
+
+
+# %% sync
+class DurableStore(RecoveringStore):
+    def append_to_log(self, key, value):
+        super().append_to_log(key, value)
+        self.sync_segment(self.manifest[-1])
+
+
+# %% merge
+class MergingStore(DurableStore):
+    def merge(self, inputs):
+        latest = {}
+        for segment in inputs:
+            latest.update(self.read_segment(segment))
+        return latest
+
+    def start_compaction(self, count):
+        inputs = self.manifest[:-1][-count:]
+        output = self.new_segment()
+        for key, value in self.merge(inputs).items():
+            self.write_record(output, key, value)
+        self.sync_in_background(inputs, output)
+
+
+# %% install
+class CompactingStore(MergingStore):
+    def discard(self, segments):
+        for segment in segments:
+            self.delete_segment(segment)
+            self.sync_segment(segment)
+
+    def finish_compaction(self, inputs, output):
+        at = self.manifest.index(inputs[0])
+        self.save_manifest([*self.manifest[:at], output, *self.manifest[at + len(inputs) :]])
+        self.discard(inputs)
+
+
+# %% tombstones
+class PurgingStore(CompactingStore):
+    def merge(self, inputs):
+        oldest = inputs[0] == self.manifest[0]
+        return {k: v for k, v in super().merge(inputs).items() if v is not None or not oldest}
+
+
+# %% leftovers
+class TidyStore(PurgingStore):
+    def recover(self):
+        super().recover()
+        self.discard([n for n in self.segments_on_disk() if n not in self.manifest])
+
+
+# %% resync
+class CarefulStore(TidyStore):
+    def recover(self):
+        self.disk.sync()  # what a crash left in the page cache
+        super().recover()
+
+
+# %% backpressure
+class Store(CarefulStore):
+    def on_put(self, msg):
+        self.waiting.append(msg)
+        self.drain()
+
+    def drain(self):
+        while self.waiting and self.records_on_disk() + MAX_KEYS < DISK_SIZE:
+            super().on_put(self.waiting.pop(0))
+
+    def finish_compaction(self, inputs, output):
+        super().finish_compaction(inputs, output)
         self.drain()

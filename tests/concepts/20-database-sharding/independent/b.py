@@ -1,16 +1,23 @@
 # design: Rendezvous placement, a set of known requests, and a mover with phases that idles slowly.
-# %% placement
-class Placement(Directory):
-    def place(self, key, shards):
-        return max(range(shards), key=lambda shard: self.dice(key, shard))
+# %% jump
+class Placement(PlacementBase):
+    def shard_for(self, key, shards):
+        return max(range(shards), key=lambda shard: self.hash(key, shard))
 
 
-# %% shard
-class Shard(Holder):
+# %% put
+class BasicShard(ShardBase):
+    def store(self, msg):
+        self.bucket.append((msg.request, msg.value))
+        self.save()
+        self.reply(msg, "done", request=msg.request)
+
+
+# %% retry
+class IdempotentShard(BasicShard):
     def on_start(self):
         super().on_start()
         self.known = {request for request, _ in self.bucket}
-        self.disk.sync()
 
     def keep(self, entries):
         for request, value in entries:
@@ -19,54 +26,85 @@ class Shard(Holder):
         if entries:
             self.save()
 
-    def may_answer(self, msg):
-        mine = self.owner == self.name
-        if not mine and msg.epoch <= self.epoch:
-            self.reply(msg, "moved", request=msg.request, owner=self.owner, epoch=self.epoch)
-        return mine and not self.frozen
-
-    def on_put(self, msg):
-        if not self.may_answer(msg):
-            return
+    def store(self, msg):
         if msg.request not in self.known:
             self.keep([(msg.request, msg.value)])
         self.reply(msg, "done", request=msg.request)
 
+
+# %% copy
+class CopyingShard(IdempotentShard):
     def on_entries(self, msg):
         if msg.start <= self.entries:
             self.keep([entry for entry in msg.entries if entry[0] not in self.known])
-        self.reply(msg, "have", upto=self.entries)
+        self.reply(msg, "ack", count=self.entries)
 
-    def on_freeze(self, msg):
-        if self.owner != self.name or getattr(msg, "epoch", self.epoch) != self.epoch:
-            return
-        if not self.frozen:
-            self.frozen = True
-            self.save()
-        self.pass_on(msg.to)
 
+# %% map
+class RedirectingShard(CopyingShard):
     def on_map(self, msg):
-        if msg.epoch <= self.epoch:
-            return
-        self.owner, self.epoch = msg.owner, msg.epoch
-        self.frozen, self.copied = False, 0
+        if msg.epoch > self.epoch:
+            self.owner, self.epoch, self.frozen = msg.owner, msg.epoch, False
+            self.save()
+
+    def serves(self, msg):
+        if self.owner != self.name:
+            self.reply(msg, "moved", request=msg.request, owner=self.owner, epoch=self.epoch)
+        return self.owner == self.name
+
+
+# %% freeze
+class FreezingShard(RedirectingShard):
+    def on_freeze(self, msg):
+        self.frozen = True
         self.save()
+        self.send_entries(msg.to)
+
+    def serves(self, msg):
+        return super().serves(msg) and not self.frozen
 
 
-# %% mover
-class Mover(Node):
+# %% late
+class Shard(FreezingShard):
+    def on_freeze(self, msg):
+        if msg.epoch == self.epoch:
+            super().on_freeze(msg)
+
+
+# %% move
+class BasicRebalancer(RebalancerBase):
+    def on_map(self, msg):
+        if msg.owner != msg.wanted:
+            self.send(msg.owner, "copy", to=msg.wanted)
+
+    def on_copied(self, msg):
+        if not msg.frozen:
+            self.send(msg.src, "freeze", to=msg.to, epoch=msg.epoch)
+        elif msg.left == 0:
+            self.send("map", "assign", owner=msg.to, epoch=msg.epoch + 1)
+
+
+# %% poll
+class PollingRebalancer(BasicRebalancer):
     def on_start(self):
-        self.plan, self.phase, self.rounds = (0, None, None), "idle", 0
-        self.on_timer_look()
+        self.on_timer_poll()
+
+    def on_timer_poll(self):
+        self.send("map", "ask")
+        self.set_timer("poll", 20)
+
+
+# %% report
+class Rebalancer(PollingRebalancer):
+    plan, phase, rounds = (0, None, None), "idle", 0
 
     def on_order(self, msg):
-        self.cancel_timer("look")
         self.send("map", "ask")
-        self.set_timer("look", 20)
+        self.set_timer("poll", 20)
 
-    def on_timer_look(self):
+    def on_timer_poll(self):
         self.send("map", "ask")
-        self.set_timer("look", 60 if self.phase == "idle" and self.plan[0] else 20)
+        self.set_timer("poll", 60 if self.phase == "idle" and self.plan[0] else 20)
 
     def on_map(self, msg):
         if msg.epoch < self.plan[0]:

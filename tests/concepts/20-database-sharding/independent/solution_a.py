@@ -1,67 +1,102 @@
 # design: A shard that fences `freeze` by epoch, and a mover that ignores reports from other epochs.
-# %% placement
-class Placement(Directory):
-    def place(self, key, shards):
-        home = 0
+# %% jump
+class Placement(PlacementBase):
+    def shard_for(self, key, shards):
+        here = 0
         for new in range(1, shards):
-            if self.dice(key, new) < 1 / (new + 1):
-                home = new
-        return home
+            if self.hash(key, new) < 1 / (new + 1):
+                here = new
+        return here
 
 
-# %% shard
-class Shard(Holder):
-    def may_answer(self, msg):
-        if self.owner != self.name:
-            self.reply(msg, "moved", request=msg.request, owner=self.owner, epoch=self.epoch)
-            return False
-        return not self.frozen
-
-    def on_put(self, msg):
-        if not self.may_answer(msg):
-            return
-        if all(request != msg.request for request, _ in self.bucket):
-            self.bucket.append((msg.request, msg.value))
-        self.save()  # the put
+# %% put
+class BasicShard(ShardBase):
+    def store(self, msg):
+        self.bucket.append((msg.request, msg.value))
+        self.save()
         self.reply(msg, "done", request=msg.request)
 
+
+# %% retry
+class IdempotentShard(BasicShard):
+    def store(self, msg):
+        if all(request != msg.request for request, _ in self.bucket):
+            return super().store(msg)
+        self.reply(msg, "done", request=msg.request)
+
+
+# %% copy
+class CopyingShard(IdempotentShard):
     def on_entries(self, msg):
         if msg.start <= self.entries:
             self.bucket += [tuple(entry) for entry in msg.entries[self.entries - msg.start :]]
-            self.save()  # the copy
-        self.reply(msg, "have", upto=self.entries)
+            self.save()
+        self.reply(msg, "ack", count=self.entries)
 
-    def on_freeze(self, msg):
-        if self.owner == self.name and msg.epoch == self.epoch:
-            self.frozen = True
-            self.save()  # frozen
-            self.pass_on(msg.to)
 
+# %% map
+class RedirectingShard(CopyingShard):
     def on_map(self, msg):
         if msg.epoch > self.epoch:
             self.owner, self.epoch, self.frozen = msg.owner, msg.epoch, False
             self.save()
 
+    def serves(self, msg):
+        if self.owner != self.name:
+            self.reply(msg, "moved", request=msg.request, owner=self.owner, epoch=self.epoch)
+        return self.owner == self.name
 
-# %% mover
-class Mover(Node):
+
+# %% freeze
+class FreezingShard(RedirectingShard):
+    def on_freeze(self, msg):
+        self.frozen = True
+        self.save()
+        self.send_entries(msg.to)
+
+    def serves(self, msg):
+        return super().serves(msg) and not self.frozen
+
+
+# %% late
+class Shard(FreezingShard):
+    def on_freeze(self, msg):
+        if self.owner == self.name and msg.epoch == self.epoch:
+            super().on_freeze(msg)
+
+
+# %% move
+class BasicRebalancer(RebalancerBase):
+    def on_map(self, msg):
+        if msg.owner != msg.wanted:
+            self.send(msg.owner, "copy", to=msg.wanted)
+
+    def on_copied(self, msg):
+        if not msg.frozen:
+            self.send(msg.src, "freeze", to=msg.to, epoch=msg.epoch)
+        elif msg.left == 0:
+            self.send("map", "assign", owner=msg.to, epoch=msg.epoch + 1)
+
+
+# %% poll
+class PollingRebalancer(BasicRebalancer):
     def on_start(self):
-        self.map = None
-        self.on_timer_look()
+        self.on_timer_poll()
 
-    def on_order(self, msg):
+    def on_timer_poll(self):
         self.send("map", "ask")
+        self.set_timer("poll", 20)
 
-    def on_timer_look(self):
-        self.send("map", "ask")
-        self.set_timer("look", 20)
+
+# %% report
+class Rebalancer(PollingRebalancer):
+    map = None
 
     def on_map(self, msg):
         if self.map is not None and msg.epoch < self.map.epoch:
             return
         self.map = msg
-        if msg.wanted != msg.owner:
-            self.send(msg.owner, "copy", to=msg.wanted)
+        super().on_map(msg)
 
     def on_copied(self, msg):
         now = self.map

@@ -1,94 +1,130 @@
-# about: A right answer built in another way: the highest dice win a key, requests wait in the shard, and only the order of events says how far a move has got.
+# about: Rendezvous hashing, a shard that holds requests until the map arrives, and a rebalancer that polls slowly when idle.
 
-# %% placement
-class Placement(Directory):
-    """Rendezvous hashing: each shard throws for the key, and the highest number gets it."""
-
-    def place(self, key, shards):
-        return max(range(shards), key=lambda shard: self.dice(key, shard))
+# %% jump
+class Placement(PlacementBase):
+    def shard_for(self, key, shards):
+        return max(range(shards), key=lambda shard: self.hash(key, shard))
 
 
-# %% shard
-class Shard(Holder):
-    """Keeps who may not be answered yet, and answers when the map has spoken."""
+# %% put
+class BasicShard(ShardBase):
+    def store(self, msg):
+        self.bucket.append((msg.request, msg.value))
+        self.save()
+        self.reply(msg, "done", request=msg.request)
 
-    def on_start(self):
-        super().on_start()
-        self.waiting = []
 
-    def may_answer(self, msg):
-        if self.owner == self.name and not self.frozen:
-            return True
-        if self.frozen or msg.epoch > self.epoch:
-            self.waiting = [*self.waiting[-50:], msg]
-        else:
-            self.reply(msg, "moved", request=msg.request, owner=self.owner, epoch=self.epoch)
-        return False
-
-    def on_put(self, msg):
-        if self.may_answer(msg):
-            if all(request != msg.request for request, _ in self.bucket):
-                self.bucket = [*self.bucket, (msg.request, msg.value)]
-            self.save()
+# %% retry
+class IdempotentShard(BasicShard):
+    def store(self, msg):
+        if msg.request in dict(self.bucket):
             self.reply(msg, "done", request=msg.request)
+        else:
+            super().store(msg)
 
+
+# %% copy
+class CopyingShard(IdempotentShard):
     def on_entries(self, msg):
         if self.owner == self.name:
             return
         known = {request for request, _ in self.bucket}
         self.bucket += [entry for entry in msg.entries if entry[0] not in known]
         self.save()
-        self.reply(msg, "have", upto=len(self.bucket))
+        self.reply(msg, "ack", count=len(self.bucket))
+
+
+# %% map
+class RedirectingShard(CopyingShard):
+    def on_map(self, msg):
+        if msg.epoch > self.epoch:
+            self.owner, self.epoch, self.frozen = msg.owner, msg.epoch, False
+            self.save()
+
+    def serves(self, msg):
+        if self.owner != self.name:
+            self.reply(msg, "moved", request=msg.request, owner=self.owner, epoch=self.epoch)
+        return self.owner == self.name
+
+
+# %% freeze
+class FreezingShard(RedirectingShard):
+    waiting = ()
+
+    def serves(self, msg):
+        if self.frozen or msg.epoch > self.epoch:
+            self.waiting = [*self.waiting[-50:], msg]
+            return False
+        return super().serves(msg)
 
     def on_freeze(self, msg):
-        if self.name == self.owner:
-            if not self.frozen:
-                self.frozen = True
-                self.save()
-            self.pass_on(msg.to)
+        if not self.frozen:
+            self.frozen = True
+            self.save()
+        self.send_entries(msg.to)
 
     def on_map(self, msg):
-        if msg.epoch <= self.epoch:
-            return
-        self.epoch, self.owner = msg.epoch, msg.owner
-        self.frozen = False
-        self.save()
-        waiting, self.waiting = self.waiting, []
-        for request in waiting:
-            if request.kind == "put":
-                self.on_put(request)
-            else:
-                self.on_get(request)
+        if msg.epoch > self.epoch:
+            super().on_map(msg)
+            waiting, self.waiting = self.waiting, []
+            for request in waiting:
+                (self.on_put if request.kind == "put" else self.on_get)(request)
 
 
-# %% mover
-class Mover(Node):
-    """Looks often while there is something to move, and now and then when there is not."""
+# %% late
+class Shard(FreezingShard):
+    def on_freeze(self, msg):
+        if msg.epoch == self.epoch:
+            super().on_freeze(msg)
 
-    def on_start(self):
-        self.pause, self.move = 10, None
-        self.on_timer_look()
 
-    def on_order(self, msg):
-        self.pause = 10
-        self.on_timer_look()
-
-    def on_timer_look(self):
-        self.send("map", "ask")
-        self.set_timer("look", self.pause)
-
+# %% move
+class BasicRebalancer(RebalancerBase):
     def on_map(self, msg):
-        self.pause = 50
-        if msg.wanted != msg.owner:
-            self.pause, self.move = 10, (msg.epoch, msg.wanted)
+        if msg.owner != msg.wanted:
             self.send(msg.owner, "copy", to=msg.wanted)
 
     def on_copied(self, msg):
-        if msg.frozen and not msg.left:
+        if not msg.frozen:
+            self.send(msg.src, "freeze", to=msg.to, epoch=msg.epoch)
+        elif msg.left == 0:
             self.send("map", "assign", owner=msg.to, epoch=msg.epoch + 1)
-        if not msg.frozen and (msg.epoch, msg.to) == self.move:
-            self.send(msg.src, "freeze", to=msg.to)
+
+
+# %% poll
+class PollingRebalancer(BasicRebalancer):
+    def on_start(self):
+        self.on_order(None)
+
+    def on_order(self, msg):
+        self.pause = 10
+        self.on_timer_poll()
+
+    def on_timer_poll(self):
+        self.send("map", "ask")
+        self.set_timer("poll", self.pause)
+
+    def on_map(self, msg):
+        self.pause = 10 if msg.wanted != msg.owner else 50
+        super().on_map(msg)
+
+
+# %% report
+class Rebalancer(PollingRebalancer):
+    move = None
+
+    def on_map(self, msg):
+        if msg.owner != msg.wanted:
+            self.move = (msg.epoch, msg.wanted)
+        super().on_map(msg)
+
+    def on_copied(self, msg):
+        if msg.frozen or (msg.epoch, msg.to) == self.move:
+            super().on_copied(msg)
 
 
 # %% numbers
-NUMBERS = {"hours to copy": 0.694, "times one shard": 25.0}
+NUMBERS = {
+    "hours to copy": 0.69,
+    "times one shard": 25,
+}

@@ -1,84 +1,128 @@
 # about: keeps what it knows of producers up to date with each record, and compares epoch by epoch
+# %% append
+class Appender(BaseBroker):
+    pass
 
-# %% leader
-class Leader(Replica):
-    def begin(self):
-        self.newest, self.parked = {}, {}
-        for record in self.log:
-            self.newest[record.producer] = record.number
 
-    def on_write(self, msg):
-        if not self.leads:
+# %% deduplicate
+class Deduplicator(Appender):
+    pass
+
+
+# %% order
+class OrderedLeader(Deduplicator):
+    def on_produce(self, msg):
+        if not self.is_leader:
             return
         known = self.newest.get(msg.src, 0)
-        if msg.number > known + 1:
+        if msg.sequence > known + 1:
             return
-        if msg.number == known + 1:
-            self.newest[msg.src] = msg.number
-            self.add(Record(self.end, self.epoch, msg.src, msg.number, msg.value))
-        self.parked[msg.src, msg.number] = msg
+        if msg.sequence == known + 1:
+            self.newest[msg.src] = msg.sequence
+            self.store(Record(len(self.log), self.epoch, msg.src, msg.sequence, msg.value))
+        self.parked[msg.src, msg.sequence] = msg
         self.tell()
 
-    def on_fetch(self, msg):
-        if msg.epoch != self.epoch or not self.leads:
-            return
-        self.ends[msg.src] = self.common(msg.epochs)
-        self.advance()
-        self.give(msg)
 
-    def advance(self):
+# %% producer-state
+class IdempotentLeader(OrderedLeader):
+    def begin_epoch(self):
+        self.newest, self.parked = {}, {}
+        for record in self.log:
+            self.newest[record.producer] = record.sequence
+
+
+# %% commit
+class CommittingLeader(IdempotentLeader):
+    def advance_high_watermark(self):
         others = [broker for broker in self.isr if broker != self.name]
-        if len(others) + 1 < MIN:
+        if len(others) + 1 < MIN_INSYNC_REPLICAS:
             return
-        while all(self.ends[broker] > self.high for broker in others):
-            self.high += 1
+        while all(self.fetched[broker] > self.high_watermark for broker in others):
+            self.high_watermark += 1
         self.tell()
 
     def tell(self):
-        for record in self.log[: self.high]:
-            msg = self.parked.pop((record.producer, record.number), None)
+        for record in self.log[: self.high_watermark]:
+            msg = self.parked.pop((record.producer, record.sequence), None)
             if msg:
                 self.reply(msg, "ok")
 
+
+# %% read
+class ReadableBroker(CommittingLeader):
     def on_read(self, msg):
-        self.reply(msg, "ok", value=tuple(self.log[place].value for place in range(self.high)))
+        self.reply(
+            msg, "ok", value=tuple(self.log[place].value for place in range(self.high_watermark))
+        )
 
 
-# %% follower
-class Follower(Leader):
-    def common(self, epochs):
-        mine = self.epochs()
+# %% truncate
+class TruncatingFollower(ReadableBroker):
+    pass
+
+
+# %% epochs
+class EpochBroker(TruncatingFollower):
+    def shared_length(self, epoch_ends):
+        mine = self.epoch_ends()
         for epoch in sorted(mine, reverse=True):
-            if epoch in epochs:
-                return min(mine[epoch], epochs[epoch])
+            if epoch in epoch_ends:
+                return min(mine[epoch], epoch_ends[epoch])
         return 0
 
+
+# %% late-response
+class CarefulFollower(EpochBroker):
     def on_records(self, msg):
-        if msg.question != self.question:
+        if msg.fetch_id != self.fetch_id:
             return
         place = msg.offset
         for record in msg.records:
-            if place < self.end and self.log[place] != record:
-                self.cut(place)
-            if place == self.end:
-                self.add(record)
+            if place < len(self.log) and self.log[place] != record:
+                self.truncate(place)
+            if place == len(self.log):
+                self.store(record)
             place += 1
-        self.cut(place)
-        self.high = max(self.high, msg.high)
+        self.truncate(place)
+        self.high_watermark = max(self.high_watermark, msg.high_watermark)
         if msg.records:
             self.fetch()
 
 
-# %% broker
-class Broker(Follower):
+# %% fence
+class FencedBroker(CarefulFollower):
+    def on_fetch(self, msg):
+        if msg.epoch != self.epoch or not self.is_leader:
+            return
+        self.fetched[msg.src] = self.shared_length(msg.epoch_ends)
+        self.advance_high_watermark()
+        self.send_records(msg)
+
+
+# %% waiting
+class ReelectedLeader(FencedBroker):
+    pass
+
+
+# %% reload
+class ReloadingBroker(ReelectedLeader):
+    pass
+
+
+# %% gap
+class KafkaBroker(ReloadingBroker):
     def recover(self):
         found = self.disk.read("log", default=[])
         self.disk.truncate("log", 0)
         for record in found:
-            if record.offset != self.end:
+            if record.offset != len(self.log):
                 break
-            self.add(record)
+            self.store(record)
 
 
 # %% numbers
-NUMBERS = {"records lost": 6000, "records processed twice": 2000.0}
+NUMBERS = {
+    "records lost": 6000,
+    "records processed twice": 2000.0,
+}

@@ -1,13 +1,14 @@
 # design: Dictionaries of newest events, a cashier that acts in look, and one mail at a time.
-# %% desk
-class Desk(Counter):
-    def begin(self):
+# %% replay
+class ReplayingService(ServiceBase):
+    def on_start(self):
+        super().on_start()
         self.newest, self.seats, self.taken = {}, {}, set()
 
-    def take(self, event):
+    def apply(self, event):
         order = event["order"]
         self.newest[order] = event["type"]
-        if event["type"] == "reserved":
+        if event["type"] == "held":
             self.seats[order] = event["seat"]
             self.taken.add(event["seat"])
         elif event["type"] == "released":
@@ -15,7 +16,7 @@ class Desk(Counter):
 
     def decide(self, msg):
         if msg.kind == "change":
-            if self.newest.get(msg.order) == BEFORE[msg.to]:
+            if self.newest.get(msg.order) == REQUIRED_STATUS[msg.to]:
                 self.append({"type": msg.to, "order": msg.order}, self.position)
             else:
                 self.answer(msg, "ok")
@@ -25,63 +26,110 @@ class Desk(Counter):
             self.answer(msg, "fail")
         else:
             free = [seat for seat in range(1, SEATS + 1) if seat not in self.taken]
-            event = {"type": "reserved", "seat": free[0]} if free else {"type": "refused"}
+            event = {"type": "held", "seat": free[0]} if free else {"type": "refused"}
             self.append({**event, "order": msg.order}, self.position)
 
 
-# %% cashier
-class Cashier(Office):
-    def begin(self):
+# %% version
+class VersionedService(ReplayingService):
+    pass
+
+
+# %% change
+class CheckingService(VersionedService):
+    pass
+
+
+# %% reuse
+class ReusingService(CheckingService):
+    pass
+
+
+# %% refuse
+class OrderService(ReusingService):
+    pass
+
+
+# %% pay
+class PayingSaga(SagaBase):
+    def on_start(self):
+        super().on_start()
         self.newest, self.paid, self.repaid = {}, set(), set()
 
-    def take(self, event):
+    def apply(self, event):
         self.newest[event["order"]] = (event["type"], event["at"])
 
-    def look(self):
+    def resume(self):
         for order, (kind, at) in self.newest.items():
-            if kind == "reserved":
-                if order in self.paid:
-                    self.change(order, "confirmed")
-                elif self.now >= at + LIMIT:
-                    self.change(order, "released")
-                else:
-                    self.send("psp", "charge", order=order, key=order)
-            elif kind == "released":
-                if order in self.repaid:
-                    self.change(order, "refunded")
-                else:
-                    self.send("psp", "refund", order=order, key=order)
+            self.look(order, kind, at)
+
+    def look(self, order, kind, at):
+        if kind == "held" and order in self.paid:
+            self.change(order, "confirmed")
+        elif kind == "held":
+            self.send("psp", "charge", order=order, key=order)
 
     def on_charged(self, msg):
         self.paid.add(msg.order)
+
+
+# %% expire
+class ExpiringSaga(PayingSaga):
+    def look(self, order, kind, at):
+        if kind == "held" and order not in self.paid and self.now >= at + HOLD_MS:
+            self.change(order, "released")
+        else:
+            super().look(order, kind, at)
+
+
+# %% refund
+class BookingSaga(ExpiringSaga):
+    def look(self, order, kind, at):
+        if kind != "released":
+            super().look(order, kind, at)
+        elif order in self.repaid:
+            self.change(order, "refunded")
+        else:
+            self.send("psp", "refund", order=order, key=order)
 
     def on_refunded(self, msg):
         self.repaid.add(msg.order)
 
 
-# %% mailer
-class Mailer(Reader):
-    def begin(self):
-        self.seats, self.mails = {}, []
-        self.count = self.disk.read("count", default=0)
-
-    def take(self, event):
+# %% emails
+class BasicMailer(MailerBase):
+    def apply(self, event):
         order = event["order"]
-        if event["type"] == "reserved":
+        if event["type"] == "held":
             self.seats[order] = event["seat"]
         elif event["type"] == "confirmed":
-            self.mails.append((order, self.seats[order]))
+            self.emails.append((order, self.seats[order]))
         elif event["type"] == "refunded":
-            self.mails.append((order, None))
+            self.emails.append((order, None))
 
-    def look(self):
-        if self.count < len(self.mails):
-            order, seat = self.mails[self.count]
+
+# %% retry
+class RetryingMailer(BasicMailer):
+    def resume(self):
+        if self.sent < len(self.emails):
+            order, seat = self.emails[self.sent]
             self.send("post", "mail", order=order, seat=seat)
 
     def on_sent(self, msg):
-        if self.count < len(self.mails) and msg.order == self.mails[self.count][0]:
-            self.count += 1
-            self.disk.write("count", self.count)
+        if self.sent < len(self.emails) and msg.order == self.emails[self.sent][0]:
+            self.sent += 1
+            self.resume()
+
+
+# %% checkpoint
+class Mailer(RetryingMailer):
+    def on_start(self):
+        super().on_start()
+        self.sent = self.disk.read("sent", default=0)
+
+    def on_sent(self, msg):
+        before = self.sent
+        super().on_sent(msg)
+        if self.sent != before:
+            self.disk.write("sent", self.sent)
             self.disk.sync()
-            self.look()

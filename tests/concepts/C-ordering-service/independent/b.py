@@ -1,12 +1,13 @@
 # design: A seat map with histories, a cashier with a step per order, mails in batches of three.
-# %% desk
-class Desk(Counter):
-    def begin(self):
+# %% replay
+class ReplayingService(ServiceBase):
+    def on_start(self):
+        super().on_start()
         self.history, self.hall, self.tried = {}, [None] * SEATS, None
 
-    def take(self, event):
+    def apply(self, event):
         self.history.setdefault(event["order"], []).append(event)
-        if event["type"] == "reserved":
+        if event["type"] == "held":
             self.hall[event["seat"] - 1] = event["order"]
         if event["type"] == "released":
             self.hall[self.hall.index(event["order"])] = None
@@ -19,41 +20,58 @@ class Desk(Counter):
     def decide(self, msg):
         events = self.history.get(msg.order)
         if msg.kind == "change":
-            if events and events[-1]["type"] == BEFORE.get(msg.to):
+            if events and events[-1]["type"] == REQUIRED_STATUS.get(msg.to):
                 self.propose(type=msg.to, order=msg.order)
             else:
                 self.answer(msg, "ok")
-        elif events and events[0]["type"] == "reserved":
+        elif events and events[0]["type"] == "held":
             self.answer(msg, "ok", value=events[0]["seat"])
         elif events:
             self.answer(msg, "fail")
         elif None in self.hall:
-            self.propose(type="reserved", order=msg.order, seat=self.hall.index(None) + 1)
+            self.propose(type="held", order=msg.order, seat=self.hall.index(None) + 1)
         else:
             self.propose(type="refused", order=msg.order)
 
 
-# %% cashier
-class Cashier(Office):
-    def begin(self):
+# %% version
+class VersionedService(ReplayingService):
+    pass
+
+
+# %% change
+class CheckingService(VersionedService):
+    pass
+
+
+# %% reuse
+class ReusingService(CheckingService):
+    pass
+
+
+# %% refuse
+class OrderService(ReusingService):
+    pass
+
+
+# %% pay
+class PayingSaga(SagaBase):
+    def on_start(self):
+        super().on_start()
         self.steps, self.deadlines = {}, {}
 
-    def take(self, event):
+    def apply(self, event):
         order = event["order"]
-        if event["type"] == "reserved":
-            self.steps[order], self.deadlines[order] = "charge", event["at"] + LIMIT
-        elif event["type"] == "released":
-            self.steps[order] = "refund"
+        if event["type"] == "held":
+            self.steps[order], self.deadlines[order] = "charge", event["at"] + HOLD_MS
         else:
             self.steps.pop(order, None)
 
-    def look(self):
+    def resume(self):
         for order in list(self.steps):
             self.act(order)
 
     def act(self, order):
-        if self.steps[order] == "charge" and self.now > self.deadlines[order]:
-            self.steps[order] = "released"
         step = self.steps[order]
         if step in ("charge", "refund"):
             self.send("psp", step, order=order, key=f"ticket-{order}")
@@ -65,27 +83,44 @@ class Cashier(Office):
             self.steps[msg.order] = "confirmed"
             self.act(msg.order)
 
+
+# %% expire
+class ExpiringSaga(PayingSaga):
+    def act(self, order):
+        if self.steps[order] == "charge" and self.now > self.deadlines[order]:
+            self.steps[order] = "released"
+        super().act(order)
+
+
+# %% refund
+class BookingSaga(ExpiringSaga):
+    def apply(self, event):
+        super().apply(event)
+        if event["type"] == "released":
+            self.steps[event["order"]] = "refund"
+
     def on_refunded(self, msg):
         if self.steps.get(msg.order) == "refund":
             self.steps[msg.order] = "refunded"
             self.act(msg.order)
 
 
-# %% mailer
-class Mailer(Reader):
-    def begin(self):
+# %% emails
+class BasicMailer(MailerBase):
+    def on_start(self):
+        super().on_start()
         self.done = set(self.disk.read("done", default=[]))
         self.seats, self.ended = {}, []
 
-    def take(self, event):
-        if event["type"] == "reserved":
+    def apply(self, event):
+        if event["type"] == "held":
             self.seats[event["order"]] = event["seat"]
         elif event["type"] == "released":
             self.seats[event["order"]] = None
         elif event["type"] in ("confirmed", "refunded"):
             self.ended.append(event["order"])
 
-    def look(self):
+    def resume(self):
         for start in range(0, len(self.ended), 3):
             batch = [order for order in self.ended[start : start + 3] if order not in self.done]
             for order in batch:
@@ -98,3 +133,13 @@ class Mailer(Reader):
             self.done.add(msg.order)
             self.disk.write("done", sorted(self.done))
             self.disk.sync()
+
+
+# %% retry
+class RetryingMailer(BasicMailer):
+    pass
+
+
+# %% checkpoint
+class Mailer(RetryingMailer):
+    pass

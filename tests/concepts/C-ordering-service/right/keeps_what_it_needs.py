@@ -1,16 +1,16 @@
 # about: a hall as a list of seats, orders as a table of what is to be done, mails known by order
-
-# %% desk
-class Desk(Counter):
-    def begin(self):
+# %% replay
+class ReplayingService(ServiceBase):
+    def on_start(self):
+        super().on_start()
         self.seats = [None] * SEATS  # who has each
         self.answers = {}  # by order: its seat, or 0
         self.newest = {}
 
-    def take(self, event):
+    def apply(self, event):
         order, kind = event["order"], event["type"]
         self.newest[order] = kind
-        if kind == "reserved":
+        if kind == "held":
             self.seats[event["seat"] - 1] = order
             self.answers[order] = event["seat"]
         elif kind == "refused":
@@ -20,7 +20,7 @@ class Desk(Counter):
 
     def decide(self, msg):
         if msg.kind == "change":
-            if self.newest.get(msg.order) != BEFORE[msg.to]:
+            if self.newest.get(msg.order) != REQUIRED_STATUS[msg.to]:
                 self.answer(msg, "ok")
             else:
                 self.append({"order": msg.order, "type": msg.to}, self.position)
@@ -28,7 +28,7 @@ class Desk(Counter):
             event = {"type": "refused", "order": msg.order}
             if None in self.seats:
                 seat = self.seats.index(None) + 1
-                event = {"type": "reserved", "order": msg.order, "seat": seat}
+                event = {"type": "held", "order": msg.order, "seat": seat}
             self.append(event, self.position)
         elif self.answers[msg.order]:
             self.answer(msg, "ok", value=self.answers[msg.order])
@@ -36,16 +36,37 @@ class Desk(Counter):
             self.answer(msg, "fail")
 
 
-# %% cashier
-class Cashier(Office):
-    def begin(self):
+# %% version
+class VersionedService(ReplayingService):
+    pass
+
+
+# %% change
+class CheckingService(VersionedService):
+    pass
+
+
+# %% reuse
+class ReusingService(CheckingService):
+    pass
+
+
+# %% refuse
+class OrderService(ReusingService):
+    pass
+
+
+# %% pay
+class PayingSaga(SagaBase):
+    def on_start(self):
+        super().on_start()
         self.waiting = {}  # order: until when its seat waits
         self.owed, self.paid = [], []
 
-    def take(self, event):
+    def apply(self, event):
         order = event["order"]
-        if event["type"] == "reserved":
-            self.waiting[order] = event["at"] + LIMIT
+        if event["type"] == "held":
+            self.waiting[order] = event["at"] + HOLD_MS
         elif event["type"] == "confirmed":
             del self.waiting[order]
         elif event["type"] == "released":
@@ -54,7 +75,7 @@ class Cashier(Office):
         elif event["type"] == "refunded":
             self.owed.remove(order)
 
-    def look(self):
+    def resume(self):
         for order, until in self.waiting.items():
             if order in self.paid:
                 self.change(order, "confirmed")
@@ -75,20 +96,31 @@ class Cashier(Office):
             self.change(msg.order, "refunded")
 
 
-# %% mailer
-class Mailer(Reader):
-    def begin(self):
+# %% expire
+class ExpiringSaga(PayingSaga):
+    pass
+
+
+# %% refund
+class BookingSaga(ExpiringSaga):
+    pass
+
+
+# %% emails
+class BasicMailer(MailerBase):
+    def on_start(self):
+        super().on_start()
         self.told = self.disk.read("told", default=[])
         self.seats, self.due = {}, {}
 
-    def take(self, event):
+    def apply(self, event):
         order = event["order"]
-        if event["type"] == "reserved":
+        if event["type"] == "held":
             self.seats[order] = event["seat"]
         elif event["type"] in ("confirmed", "refunded") and order not in self.told:
             self.due[order] = self.seats[order] if event["type"] == "confirmed" else None
 
-    def look(self):
+    def resume(self):
         for order in list(self.due)[:1]:
             self.send("post", "mail", order=order, seat=self.due[order])
 
@@ -99,5 +131,18 @@ class Mailer(Reader):
             self.disk.sync()
 
 
+# %% retry
+class RetryingMailer(BasicMailer):
+    pass
+
+
+# %% checkpoint
+class Mailer(RetryingMailer):
+    pass
+
+
 # %% numbers
-NUMBERS = {"orders sent": 1563, "days until nobody can read the name": 30}
+NUMBERS = {
+    "orders sent": 1563,
+    "days until nobody can read the name": 30,
+}

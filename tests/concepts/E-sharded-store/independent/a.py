@@ -1,6 +1,80 @@
 # design: Round-robin placement, results by client and number, lease or read index, add then remove.
-# %% placement
-class Placement(Planner):
+# %% increment
+class CounterReplica(RaftBase):
+    def on_add(self, msg):
+        if self.state == "leader":
+            self.propose((msg.src, msg.number, msg.key), msg)
+
+    def apply(self, request):
+        client, number, key = request
+        self.counters[key] = self.counters.get(key, 0) + 1
+        return self.counters[key]
+
+
+# %% deduplicate
+class Deduplicator(CounterReplica):
+    def apply(self, request):
+        client, number, key = request
+        if (client, number) not in self.results:
+            self.counters[key] = self.counters.get(key, 0) + 1
+            self.results[client, number] = self.counters[key]
+        return self.results[client, number]
+
+
+# %% read-index
+class ConfirmedReader(Deduplicator):
+    def record_ack(self, server, sent_at):
+        self.acked_at[server] = max(sent_at, self.acked_at.get(server, sent_at))
+
+    def confirmed_at(self):
+        return self.majority_value({**self.acked_at, self.name: self.now})
+
+    def can_read(self, arrived_at):
+        return self.confirmed_at() > arrived_at
+
+
+# %% lease
+class LeaseReader(ConfirmedReader):
+    def can_read(self, arrived_at):
+        followed = self.confirmed_at()
+        return self.now < followed + self.lease_duration() or followed > arrived_at
+
+
+# %% drift
+class SafeLeaseReader(LeaseReader):
+    def lease_duration(self):
+        return LEASE - MARGIN
+
+
+# %% move
+class Mover(SafeLeaseReader):
+    def on_move(self, msg):
+        if self.state != "leader" or not self.can_change_members():  # it always can, until step 7
+            return
+        if msg.new not in self.members:
+            self.add_member(msg.new)
+        elif msg.old in self.members:
+            self.change_members([server for server in self.members if server != msg.old])
+        else:
+            self.reply(msg, "ok")
+
+
+# %% one-change
+class CarefulMover(Mover):
+    def can_change_members(self):
+        return self.commit_index >= max(self.no_op_index, self.members_index)
+
+
+# %% learner
+class ShardReplica(CarefulMover):
+    def add_member(self, server):
+        self.add_learner(server)
+        if self.is_caught_up(server):
+            self.change_members([*self.members, server])
+
+
+# %% regions
+class RegionPlanner(PlannerBase):
     def place(self, shards, regions):
         names = sorted(regions)
         turn = dict.fromkeys(names, 0)
@@ -18,37 +92,11 @@ class Placement(Planner):
         return plan
 
 
-# %% store
-class Store(Copy):
-    def on_add(self, msg):
-        if self.leads:
-            self.propose((msg.src, msg.number, msg.key), msg)
-
-    def apply(self, request):
-        client, number, key = request
-        if (client, number) not in self.done:
-            self.data[key] = self.data.get(key, 0) + 1
-            self.done[client, number] = self.data[key]
-        return self.done[client, number]
-
-    def confirmed(self, server, sent):
-        self.heard[server] = max(sent, self.heard.get(server, sent))
-
-    def may_answer(self, asked):
-        followed = self.majority({**self.heard, self.name: self.now})
-        return self.now < followed + LEASE - MARGIN or followed > asked
+# %% balance
+class BalancedPlanner(RegionPlanner):
+    pass
 
 
-# %% shard
-class Shard(Store):
-    def on_move(self, msg):
-        if not self.leads or not self.settled or self.safe < self.begins:
-            return
-        if msg.new not in self.copies:
-            self.prepare(msg.new)
-            if self.ready(msg.new):
-                self.change([*self.copies, msg.new])
-        elif msg.old in self.copies:
-            self.change([server for server in self.copies if server != msg.old])
-        else:
-            self.reply(msg, "ok")
+# %% leaders
+class Placement(BalancedPlanner):
+    pass

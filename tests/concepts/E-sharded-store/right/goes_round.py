@@ -1,7 +1,90 @@
 # about: places copies in turn, remembers the last answers of each client, and counts confirmations
+# %% increment
+class CounterReplica(RaftBase):
+    def on_add(self, msg):
+        if self.state != "leader":
+            return
+        results = self.results.get(msg.src, {})
+        if msg.number in results:
+            self.reply(msg, "ok", value=results[msg.number])
+        else:
+            self.propose((msg.key, msg.src, msg.number), msg)
 
-# %% placement
-class Placement(Planner):
+    def apply(self, request):
+        self.counters[request[0]] = self.counters.get(request[0], 0) + 1
+        return self.counters[request[0]]
+
+
+# %% deduplicate
+class Deduplicator(CounterReplica):
+    def apply(self, request):
+        key, client, number = request
+        results = self.results.setdefault(client, {})
+        if number not in results:
+            results[number] = self.counters[key] = self.counters.get(key, 0) + 1
+        return results[number]
+
+
+# %% read-index
+class ConfirmedReader(Deduplicator):
+    def record_ack(self, server, sent_at):
+        self.acked_at.setdefault(server, []).append(sent_at)
+
+    def enough(self, counts):
+        needed = len(self.members) // 2 + 1 - (self.name in self.members)
+        newest = [max(self.acked_at.get(server, [-LEASE])) for server in self.followers]
+        return sum(map(counts, newest)) >= needed
+
+    def can_read(self, arrived_at):
+        return self.enough(lambda sent_at: sent_at >= arrived_at)
+
+
+# %% lease
+class LeaseReader(ConfirmedReader):
+    def can_read(self, arrived_at):
+        leased = self.enough(lambda sent_at: self.now - sent_at < self.lease_duration())
+        return leased or super().can_read(arrived_at)
+
+
+# %% drift
+class SafeLeaseReader(LeaseReader):
+    def lease_duration(self):
+        return LEASE - MARGIN
+
+
+# %% move
+class Mover(SafeLeaseReader):
+    def on_move(self, msg):
+        if not (self.state == "leader" and self.can_change_members()):
+            return
+        there, gone = msg.new in self.members, msg.old not in self.members
+        if there and gone:
+            self.reply(msg, "ok")
+        elif there:
+            left = list(self.members)
+            left.remove(msg.old)
+            self.change_members(left)
+        else:
+            self.add_member(msg.new)
+
+
+# %% one-change
+class CarefulMover(Mover):
+    def can_change_members(self):
+        return self.members_index <= self.commit_index
+
+
+# %% learner
+class ShardReplica(CarefulMover):
+    def add_member(self, server):
+        if self.is_caught_up(server):
+            self.change_members((server, *self.members))
+        else:
+            self.add_learner(server)
+
+
+# %% regions
+class RegionPlanner(PlannerBase):
     def place(self, shards, regions):
         names, turn, placed = sorted(regions), dict.fromkeys(regions, 0), []
         led = []
@@ -18,50 +101,14 @@ class Placement(Planner):
         return placed
 
 
-# %% store
-class Store(Copy):
-    def on_add(self, msg):
-        if not self.leads:
-            return
-        if msg.number in self.done.get(msg.src, {}):
-            self.reply(msg, "ok", value=self.done[msg.src][msg.number])
-        else:
-            self.propose((msg.key, msg.src, msg.number), msg)
-
-    def apply(self, request):
-        key, client, number = request
-        mine = self.done.setdefault(client, {})
-        if number not in mine:
-            self.data[key] = mine[number] = self.data.get(key, 0) + 1
-        return mine[number]
-
-    def confirmed(self, server, sent):
-        self.heard.setdefault(server, []).append(sent)
-
-    def may_answer(self, asked):
-        needed = len(self.copies) // 2 + 1 - (self.name in self.copies)
-        newest = {server: max(self.heard.get(server, [-LEASE])) for server in self.others}
-        leased = sum(self.now - sent < LEASE - MARGIN for sent in newest.values())
-        after = sum(sent >= asked for sent in newest.values())
-        return max(leased, after) >= needed
+# %% balance
+class BalancedPlanner(RegionPlanner):
+    pass
 
 
-# %% shard
-class Shard(Store):
-    def on_move(self, msg):
-        if not (self.leads and self.settled):
-            return
-        there, gone = msg.new in self.copies, msg.old not in self.copies
-        if there and gone:
-            self.reply(msg, "ok")
-        elif there:
-            left = list(self.copies)
-            left.remove(msg.old)
-            self.change(left)
-        elif self.ready(msg.new):
-            self.change((msg.new, *self.copies))
-        else:
-            self.prepare(msg.new)
+# %% leaders
+class Placement(BalancedPlanner):
+    pass
 
 
 # %% numbers

@@ -1,0 +1,217 @@
+"""The check of each step of lab 10. Its first situation is the fault that motivates the step."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from itertools import pairwise
+from typing import Any
+
+from dsviz.check.timeline import timeline
+from dsviz.check.verdict import Verdict
+from dsviz.concepts.cqrs.lab import _invariants as invariants
+from dsviz.concepts.cqrs.lab._cluster import LATER, SETTLED, Customer, Operator, Visitor
+from dsviz.concepts.cqrs.lab._invariants import NEW, SHOPS
+from dsviz.concepts.cqrs.lab._properties import (
+    PROMISES,
+    answered_soon,
+    pages_are_right,
+    shops_are_spared,
+    view_catches_up,
+)
+from dsviz.concepts.cqrs.lab._situations import (
+    AGAIN,
+    CALM,
+    FAR_BEHIND,
+    REMADE,
+    RUNS,
+    SELLS,
+    SLOW,
+    TELLS,
+)
+from dsviz.grading.kit import (
+    Setting,
+    Situation,
+    step,
+)
+from dsviz.grading.kit.promises import broken
+from dsviz.grading.lab import Classes, Property
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Restart
+from dsviz.sim.network import Network
+from dsviz.sim.node import Node, Op
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
+
+
+def one_shop(
+    classes: Classes,
+    seed: int,
+    over: float,
+    *,
+    customers: int = 1,
+    think: float = 12.0,
+    until: float = 120.0,
+    visitor: bool = False,
+    rebuild: bool = False,
+) -> Scenario:
+    """Return a run that is small enough to follow."""
+    nodes: dict[str, Node] = {
+        f"c{n + 1}": Customer(first=1, until=until, think=think + n) for n in range(customers)
+    }
+    duration = max(until + SETTLED + 10, over + 30)
+    if visitor:
+        looks = tuple(Op("read", "c1", "a", "view", at) for at in range(25, int(duration), 20))
+        nodes["v"] = Visitor(operations=looks, timeout=150.0)
+    if rebuild:
+        work = (Op("rebuild", "points", NEW, "view", REBUILD_AT),)
+        nodes |= {"op": Operator(operations=work, timeout=10_000.0), "b": classes["OrderService"]()}
+    nodes |= {"a": classes["OrderService"](), "view": classes["ReadModel"]()}
+    return Scenario("one shop", nodes, duration, Network(2.0))
+
+
+def ends_with_new_points(trace: Trace) -> Verdict:
+    """Check that the last page of a small run with a rebuild uses the new points."""
+    name, label = "the view catches up", "the rebuild is finished"
+    history = [op for op in trace.history() if op.status == "ok"]
+    due = NEW * sum(op.f == "place_order" for op in history)
+    for op in [op for op in history if op.process == "v"][-1:]:
+        if trace.name == "one shop" and op.result != due:
+            said = f"long after the rebuild, c1 has {op.result} points instead of {due}"
+            return broken(name, trace, said, op, label=label)
+    return Verdict(name, "ok", "The pages use the new points.", label=label)
+
+
+def rebuilds_once(trace: Trace) -> Verdict:
+    """Check that a repeated request does not make a shop start its replay over."""
+    name, label = "the view catches up", "a repeat does not restart the rebuild"
+    acks = [event for event in trace.select("deliver", "a", "ack") if event.data[4] > LATER - 10]
+    restarts = [b for a, b in pairwise(acks) if b.data.position < a.data.position]
+    repeats = list(trace.select("deliver", "view", "rebuild"))[1:]
+    for event in restarts:
+        if repeats and event.time > repeats[0].time:
+            said = f"the repeat sent shop a back to position {event.data.position}"
+            return Verdict(name, "violated", said, event.time, (event.seq,), label=label)
+    return Verdict(name, "ok", "The rebuild ran once.", label=label)
+
+
+def skips_nothing(trace: Trace) -> Verdict:
+    """Check that a read model without a disk acknowledges only events that it got without a gap."""
+    name, label = "the view catches up", "no event is skipped"
+    received = dict.fromkeys(SHOPS, 0)
+    restarts = [event.time for event in trace.select("start", "view", since=1)]
+    for one in timeline(trace):
+        if restarts and one.time >= restarts[0]:
+            received, restarts = dict.fromkeys(SHOPS, 0), restarts[1:]
+        msg = one.data
+        if one.receives("events") and msg.since <= received[msg.src]:
+            received[msg.src] = max(received[msg.src], msg.since + len(msg.customers))
+        elif one.sends("ack") and msg.position > received[msg.dst]:
+            said = (
+                f"view acknowledged position {msg.position} to {msg.dst}, but it had not received"
+            )
+            said += f" event {received[msg.dst] + 1} since its restart"
+            return Verdict(name, "violated", said, one.time, label=label)
+    return Verdict(name, "ok", "No event was skipped.", label=label)
+
+
+def _small(properties: tuple[Property, ...], **options: Any) -> Setting:
+    return replace(
+        RUNS, cluster=partial(one_shop, **options), promises=properties, begin=0, spread=1
+    )
+
+
+def _full(*properties: Property) -> Setting:
+    return replace(RUNS, promises=properties)
+
+
+def _shop(name: str) -> dict[str, str]:
+    return {"OrderService": name}
+
+
+def _view(name: str) -> dict[str, str]:
+    return {"OrderService": "OrderService", "ReadModel": name}
+
+
+REBUILD_AT = 150
+# The protocol's invariants are about the disk, which the read model does not use before step 8.
+VISIBLE = tuple(one for one in PROMISES if one is not invariants.follows_the_protocol)
+PATIENT = _small(VISIBLE, think=25.0)
+REBUILT = _small((*VISIBLE, ends_with_new_points), until=220.0, visitor=True, rebuild=True)
+
+TOO_MANY = Situation(
+    "no faults", "Count the orders for this item. How many may there be before a new one?"
+)
+LOST_RESPONSE = replace(SELLS[1], faults=lambda at: [Cut("a", "c1", 0, 20)], after=())
+LOST_EVENT = replace(TELLS[0], faults=lambda at: [Cut("a", "view", 0, 15)])
+LOST_ACK = replace(TELLS[1], faults=lambda at: [Cut("view", "a", 0, 18)])
+GAP = replace(TELLS[3], advice="The table is back at position 0. Do you skip the events beyond it?")
+EAGER = Situation(
+    "a query overtakes its event", "Has the table reached the token, for the query's shop?"
+)
+OUTAGE = replace(FAR_BEHIND, faults=lambda at: [Cut("a", "view", 0, 200)])
+CRASH = replace(TELLS[3], faults=lambda at: [Crash("view", 122), Restart("view", 126)], after=())
+REBUILD = Situation(
+    "a rebuild", "Which table serves the pages, and which one decides what a shop sends?"
+)
+FORGOTTEN = replace(
+    AGAIN[3],
+    faults=lambda at: [Crash("view", REBUILD_AT + 3.5), Restart("view", REBUILD_AT + 6)],
+    after=(),
+)
+REPEATED = Situation(
+    "the operator repeats the request",
+    "Is a table with these points being built, or already serving?",
+    lambda at, longer: [Cut("view", "op", at - 15, longer)],
+    after=(40, 160),
+)
+
+CHECKS = (
+    step("order", _small(PROMISES, until=150.0), _shop("BasicService"), CALM),
+    step("order", _small(PROMISES, until=200.0), _shop("BasicService"), LOST_EVENT),
+    step(
+        "stock",
+        _small(PROMISES, customers=2, think=4.0, until=70.0),
+        _shop("StockService"),
+        TOO_MANY,
+    ),
+    step(
+        "retry",
+        _small(PROMISES),
+        _shop("OrderService"),
+        LOST_RESPONSE,
+        *(replace(one, setting=RUNS) for one in SELLS),
+    ),
+    step("project", PATIENT, _view("BasicReadModel"), CALM),
+    step("project", _full(no_errors, view_catches_up), _view("BasicReadModel"), CALM),
+    step("once", PATIENT, _view("IdempotentReadModel"), LOST_ACK),
+    step("once", _full(no_errors, view_catches_up), _view("IdempotentReadModel"), *TELLS[:3]),
+    step("once", _full(no_errors, skips_nothing), _view("IdempotentReadModel"), GAP),
+    step("token", _small(VISIBLE, think=1.0, until=40.0), _view("WaitingReadModel"), EAGER),
+    step("token", _full(*VISIBLE), _view("WaitingReadModel"), *TELLS[:3]),
+    step(
+        "timeout",
+        _small((no_errors, pages_are_right, answered_soon)),
+        _view("TimeoutReadModel"),
+        OUTAGE,
+    ),
+    step("timeout", _full(*VISIBLE, shops_are_spared), _view("TimeoutReadModel"), SLOW),
+    step("save", _small(VISIBLE, visitor=True), _view("DurableReadModel"), CRASH),
+    step("save", RUNS, _view("DurableReadModel"), TELLS[3]),
+    step("rebuild", REBUILT, _view("RebuildingReadModel"), REBUILD),
+    step(
+        "rebuild",
+        replace(REMADE, promises=VISIBLE),
+        _view("RebuildingReadModel"),
+        *AGAIN[1:3],
+        AGAIN[4],
+    ),
+    step("request", REBUILT, _view("ReadModel"), FORGOTTEN),
+    step("request", REMADE, _view("ReadModel"), AGAIN[3]),
+    step(
+        "request",
+        replace(REMADE, promises=(*PROMISES, rebuilds_once)),
+        _view("ReadModel"),
+        REPEATED,
+    ),
+)

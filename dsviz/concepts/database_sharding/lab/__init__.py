@@ -1,0 +1,49 @@
+"""Lab 20 · Live resharding.
+
+The learner writes a placement function, a shard that hands over a bucket, and the rebalancer that
+drives the move. The map and the routers are given.
+"""
+
+from __future__ import annotations
+
+from dsviz.concepts.database_sharding.lab import _invariants as invariants
+from dsviz.concepts.database_sharding.lab._demo import BENCHMARK, DEMO
+from dsviz.concepts.database_sharding.lab._hints import silence
+from dsviz.concepts.database_sharding.lab._properties import RULES
+from dsviz.concepts.database_sharding.lab._situations import GRADED, HIDDEN
+from dsviz.concepts.database_sharding.lab._steps import CHECKS
+from dsviz.concepts.database_sharding.lab._version1 import VERSION1
+from dsviz.grading.kit import number, stepwise_lab
+from dsviz.grading.lab import Hint
+from dsviz.old_names import moved_from
+
+__getattr__ = moved_from(__name__)
+
+LAB = stepwise_lab(
+    "20-database-sharding",
+    "Live resharding",
+    (*CHECKS, *GRADED, HIDDEN),
+    DEMO,
+    BENCHMARK,
+    VERSION1,
+    numbers=(
+        number(
+            "hours to copy",
+            0.69,
+            0.02,
+            "what fraction of the keys does the sixth shard need?",
+            near={3.47: "that is what mod N would move", 0.83: "the new shard gets 1/6, not 1/5"},
+        ),
+        number("times one shard", 25, 0, "at what total load is the hot key's shard full?"),
+    ),
+    hints=(
+        Hint(
+            "late freeze",
+            "Does the shard compare the epoch of a freeze with its own?",
+            invariants.late_freeze,
+        ),
+        Hint("silence", "What if one of the rebalancer's messages is lost?", silence),
+    ),
+    visible_seeds=(1, 2, 3),
+    rules=RULES,
+)

@@ -1,0 +1,224 @@
+"""The faults of lab 20, and its graded checks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Any
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.database_sharding.lab._cluster import (
+    BEGIN,
+    SHUTTLES,
+    SPREAD,
+    LessonMover,
+    asked,
+    cluster,
+    shuttle,
+)
+from dsviz.concepts.database_sharding.lab._properties import JUDGED
+from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import (
+    Attack,
+    Setting,
+    Situation,
+    hidden,
+    situations,
+)
+from dsviz.grading.lab import Case, Check, Classes
+from dsviz.sim.faults import Crash, Cut, Delay, PowerLoss, Restart
+
+RUNS = Setting(
+    cluster,
+    JUDGED,
+    ("Placement", "Shard", "Rebalancer"),
+    {"Rebalancer": LessonMover},
+    BEGIN,
+    SPREAD,
+)
+
+STEPS_OF_A_MOVE = tuple(range(-16, 20, 4))  # ms: the bucket moves from 20 ms before the first fault
+
+CALM = Situation("nothing goes wrong", "Which shard may serve the bucket at each moment?")
+HANDS_OVER = (
+    CALM,
+    Situation(
+        "a router has a stale map",
+        "A router still asks the old owner. How should that shard reply?",
+        lambda at: [Cut("map", "r2", at - 30)],
+    ),
+    Situation(
+        "the old owner misses the new map and restarts",
+        "Does the shard still know that it is frozen after a restart?",
+        lambda at, later: [
+            Cut("map", "s1", at - 30, 150),
+            Cut("map", "r2", at - 30, 150),
+            Crash("s1", at + later),
+            Restart("s1", at + later + 6),
+        ],
+        after=STEPS_OF_A_MOVE,
+    ),
+    Situation(
+        "the copy is slow",
+        "What has been written since these entries were sent?",
+        lambda at: [Delay(30, "s1", "s2", at - 20, 60)],
+    ),
+    Situation(
+        "an outdated map arrives late",
+        "How can a shard tell which of two maps is newer?",
+        lambda at: [
+            Delay(130, "map", "s1", at - 70, 60),
+            Cut("map", "s1", at + 104, 120),
+            Cut("map", "r2", at + 100, 120),
+            Crash("r2", at + 100),  # it begins with the first map it ever had
+            Restart("r2", at + 103),
+        ],
+    ),
+    Situation(
+        "the new owner loses power",
+        "Were the entries on disk when the shard confirmed them?",
+        lambda at, later: [PowerLoss("s2", at + later), Restart("s2", at + later + 6)],
+        after=STEPS_OF_A_MOVE,
+    ),
+    Situation(
+        "replies are lost",
+        "The router retries. Could the bucket already contain this request?",
+        lambda at: [Cut("s1", "r1", at - 60, 70), Cut("s1", "r2", at - 60, 70)],
+    ),
+)
+GOES_ON = (
+    Situation(
+        "the rebalancer crashes",
+        "How can a restarted rebalancer find out that a move is unfinished?",
+        lambda at, later: [Crash("mv", at + later), Restart("mv", at + later + 30)],
+        after=STEPS_OF_A_MOVE,
+    ),
+    Situation(
+        "reports reach the rebalancer late",
+        "Which epoch does the report belong to?",
+        lambda at, later: [Delay(340, "s1", "mv", at + later, 6)],
+        after=(0, 4, 8),
+    ),
+    Situation(
+        "reports are late, and the shards are cut off from each other",
+        "The rebalancer relies on the freeze. When is it safe to unfreeze the bucket?",
+        lambda at: [Delay(100, "s1", "mv", at + 2, 105), Cut("s1", "s2", at + 8, 110)],
+    ),
+)
+
+
+class WhileItShuttles(Attack):
+    """An attack on the cluster whose bucket moves back and forth."""
+
+    def cases(self, setting: Setting, classes: Classes, seed: int) -> Iterator[Case]:
+        return super().cases(replace(setting, cluster=shuttle), classes, seed)
+
+
+SLOW_COPIES = Situation(
+    "the bucket moves back and forth over a slow link",
+    "",
+    lambda at: [Delay(10, *link, 100, SHUTTLES - 100) for link in (("s1", "s2"), ("s2", "s1"))],
+)
+HANDOVER = ("copy", "entries", "ack", "have", "copied", "freeze", "assign")  # have: version 1
+AIMED = WhileItShuttles(
+    Adversary(
+        ("s1", "s2", "mv"),
+        (
+            Lose(),
+            Late(HANDOVER, (30, 150, 400)),
+            Repeat(HANDOVER),
+            Kill((2, 40), power=True),
+            Freeze((70,)),
+        ),
+        cases=12,
+        since=125,
+        reach=60,
+    ),
+    (SLOW_COPIES,),
+)
+SHUTTLING = replace(RUNS, cluster=shuttle)
+STRAGGLERS = (
+    Situation(
+        "messages from the first move arrive after the last one",
+        "The bucket has left and come back since. What may this message still change?",
+        lambda at, later: [
+            *SLOW_COPIES.faults(at),
+            Delay(320, "mv", "s1", at + later, 20),
+            Delay(320, "s1", "s2", at - 20, 10),
+        ],
+        after=(0, 20, 40),
+        setting=SHUTTLING,
+    ),
+    Situation(
+        "reports from the first move arrive during the third",
+        "The same shard owns the bucket again. From which epoch is its report?",
+        lambda at, later: [*SLOW_COPIES.faults(at), Delay(later, "s1", "mv", at + 20, 40)],
+        after=(110, 160),
+        setting=SHUTTLING,
+    ),
+    Situation(
+        "a request from the first move is answered after the last one",
+        "No move is under way. If the rebalancer acts on this report, what would end the freeze?",
+        lambda at: [Delay(340, "mv", "s1", at - 20, 10), Cut("mv", "map", at + 320, 50)],
+        setting=SHUTTLING,
+    ),
+)
+OVERTAKEN = Situation(
+    "the first copy arrives after the last one",
+    "The shard has already confirmed more entries than this message holds. May it drop any?",
+    lambda at: [Delay(80, "s1", "s2", at - 20, 16), Cut("map", "s2", at, 100)],
+)
+STALE_FREEZE = Situation(
+    "a freeze from the first move arrives after the last one, and the report is lost",
+    "No move is under way. Which epoch is this freeze meant for?",
+    lambda at, later: [
+        *SLOW_COPIES.faults(at),
+        Delay(380, "mv", "s1", at + later, 20),
+        Cut("s1", "mv", at + later + 380, 40),
+    ],
+    after=(0, 20),
+    setting=SHUTTLING,
+)
+STORM = Schedule(
+    ("Crash", "PowerLoss", "Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
+    count=(1, 3),
+    nodes=("r1", "r2", "s1", "s2", "mv"),
+    since=0.15,
+    until=0.45,
+    longest=0.2,
+)
+
+
+def places(name: str, points: int, *chosen: Situation, **more: Any) -> Check:
+    """Return a visible check of where keys belong."""
+    setting = replace(RUNS, cluster=asked, classes=("Placement",))
+    return situations(setting, name, points, *chosen, **more)
+
+
+MORE_SHARDS = Situation("shards are added", "Which keys does a new shard need?")
+KEYS = places(
+    "keys have their place",
+    1,
+    MORE_SHARDS,
+    Situation(
+        "the placement node restarts",
+        "Does the result depend on anything besides the key and the number of shards?",
+        lambda at: [Crash("p", 300), Restart("p", 310)],
+    ),
+    label="placement is even and consistent",
+)
+SAFE = situations(
+    RUNS, "nothing is lost on the way", 3, *HANDS_OVER, OVERTAKEN, AIMED, label="no write is lost"
+)
+DONE = situations(
+    RUNS, "the bucket arrives", 1, *GOES_ON, *STRAGGLERS, STALE_FREEZE, label="the move finishes"
+)
+GRADED = (KEYS, SAFE, DONE)
+HIDDEN = hidden(
+    RUNS,
+    "mishaps of all kinds, hidden seeds",
+    3,
+    STORM,
+    *GRADED,
+    label="random faults, hidden seeds",
+)

@@ -1,0 +1,129 @@
+"""The faults of lab 09, and its graded checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.event_sourcing.lab._cluster import Tells, cluster
+from dsviz.concepts.event_sourcing.lab._properties import JUDGED, reads_little
+from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Delay, PowerLoss, Restart
+
+# Each situation begins with a deposit, at every seed: it is a matter of single ms.
+RUNS = Setting(cluster, JUDGED, ("Handler", "Mailer"), {"Mailer": Tells}, begin=150.0, spread=1)
+
+CALM = Situation(
+    "nothing goes wrong",
+    "Another handler can append after you load the stream. How do you detect that?",
+)
+DECIDES = (
+    CALM,
+    Situation(
+        "the store's replies are lost",
+        "An append without a reply may have succeeded. How can the stream tell you?",
+        lambda at, longer: [Cut("store", "h1", at, longer)],
+        after=(20, 60, 110),
+    ),
+    Situation(
+        "one reply from the store is lost",
+        "A snapshot may already include your event. Does it record which requests are done?",
+        lambda at: [Cut("store", "h1", at + 7, 3), Cut("store", "h2", at + 7, 3)],
+    ),
+    Situation(
+        "the confirmation of a withdrawal gets lost",
+        "The stream already has the event for this request. Do you check that before the balance?",
+        lambda at: [Cut("store", "h1", 12, 10)],
+    ),
+    Situation(
+        "the store's replies are delayed",
+        "A reply can belong to an earlier attempt. What may have changed since then?",
+        lambda at: [Delay(40, "store", "h2", at, 80)],
+    ),
+    Situation(
+        "a handler crashes",
+        "Does your snapshot include only events that the store has accepted?",
+        lambda at, later: [Crash("h1", at + later), Restart("h1", at + later + 5)],
+        after=(7, 19),
+    ),
+    Situation(
+        "a handler loses power and its snapshots",
+        "The handler replays the whole stream. Does it get the same balance as before?",
+        lambda at: [PowerLoss("h1", at + 120), Restart("h1", at + 125)],
+    ),
+    Situation(
+        "the fee rises while an append is in flight",
+        "An earlier append may still arrive. Does your retry use the same fee?",
+        lambda at: [Delay(40, "h1", "store", at + 95, 8)],
+    ),
+)
+MAILS = (
+    Situation(
+        "the mailer loses power",
+        "Do you save the checkpoint only after the provider has confirmed the email?",
+        lambda at, later: [PowerLoss("m", at + later), Restart("m", at + later + 10)],
+        after=(0, 2, 4, 6, 8, 100),
+    ),
+    Situation(
+        "the mailer cannot reach the email provider",
+        "A request for an email can be lost. Do you retry until it is confirmed?",
+        lambda at: [Cut("m", "post", at, 50)],
+    ),
+    Situation(
+        "the email provider's replies are delayed",
+        "Retries cause duplicate confirmations. Do you check the position in each one?",
+        lambda at: [Delay(35, "post", "m", at, 60)],
+    ),
+    Situation(
+        "fetched events are delayed",
+        "A late reply can contain events that you have processed. Do you check msg.after?",
+        lambda at: [Delay(35, "store", "m", at, 60)],
+    ),
+)
+LATE_CONFIRMATION = Situation(
+    "a late confirmation arrives while the next email is lost",
+    "This confirmation answers a retry of an earlier email. Which position does it confirm?",
+    lambda at, later: [Delay(35, "post", "m", at, 60), Cut("m", "post", at + later, 40)],
+    after=(30, 45),
+)
+STORM = Schedule(
+    ("Crash", "Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
+    (1, 3),
+    ("h1", "h2", "store", "m", "post"),
+    since=0.2,
+    until=0.6,
+    longest=0.3,
+)
+
+ANSWERS = ("loaded", "appended", "conflict")
+STORE = ("append", *ANSWERS)
+AT_HANDLERS = Adversary(
+    ("h1", "h2"),
+    (Lose(ANSWERS), Late(STORE, (30, 90)), Repeat(ANSWERS[1:]), Kill((2, 40), power=True)),
+    cases=12,
+    until=260,
+    reach=50,
+)
+AT_MAILER = Adversary(
+    ("m",), (Lose(), Late(ms=(30, 90)), Repeat(), Kill((2, 40), power=True)), cases=6, reach=50
+)
+
+MONEY = situations(
+    RUNS, "the money is right", 3, *DECIDES, Attack(AT_HANDLERS), label="balances are correct"
+)
+ONCE = situations(
+    RUNS,
+    "one mail for each event",
+    1,
+    *MAILS,
+    Attack(AT_MAILER),
+    LATE_CONFIRMATION,
+    label="one email per event",
+)
+SNAPSHOTS = replace(RUNS, promises=(no_errors, reads_little))
+GRADED = (MONEY, ONCE, situations(SNAPSHOTS, "reads little", 1, CALM, label="snapshots are used"))
+HIDDEN = hidden(
+    RUNS, "mishaps by chance, hidden seeds", 3, STORM, MONEY, ONCE, label="random faults (hidden)"
+)

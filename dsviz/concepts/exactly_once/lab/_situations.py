@@ -1,0 +1,172 @@
+"""The faults of lab 17, and its graded checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.exactly_once.lab import _invariants as invariants
+from dsviz.concepts.exactly_once.lab._cluster import LOGS, WORKERS, Decides, cluster
+from dsviz.concepts.exactly_once.lab._properties import NO_ERRORS, OUTCOME
+from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import (
+    Attack,
+    Setting,
+    Situation,
+    hidden,
+    situations,
+)
+from dsviz.sim.faults import Crash, Cut, Delay, Pause, PowerLoss, Restart
+
+# Situations begin at the same time at every seed, because they aim at steps of one transaction.
+RUNS = Setting(
+    cluster,
+    (NO_ERRORS, invariants.follows_the_protocol, *OUTCOME),
+    ("Partition", "Coordinator"),
+    {"Coordinator": Decides},
+    spread=1,
+)
+
+#: Delays after which p2 has asked for an epoch, has sent its result, and has sent `end`.
+DURING = (63, 69, 74)
+
+SEES = (
+    Situation("no faults", "Which results may a consumer read, and when?"),
+    Situation(
+        "a worker crashes during its transaction",
+        "Its result is in the partition, but has no marker yet. How far may consumers read?",
+        lambda at, later: [Crash("p2", at + later), Restart("p2", at + 150)],
+        after=DURING[1:2],
+    ),
+    Situation(
+        "a worker pauses, and then writes late",
+        "Its transaction was aborted during the pause. Does the partition tell it so?",
+        lambda at, later: [Pause("p2", at + later, 100)],
+        after=DURING[:2],
+    ),
+    Situation(
+        "a partition's replies are lost",
+        "The worker sends its result again. Does the partition recognize the retry?",
+        lambda at, later: [Cut("o1", "p2", at + later, 12)],
+        after=DURING[1:2],
+    ),
+    Situation(
+        "a partition restarts before the worker's retry",
+        "The result is on the disk, and the worker sends it again. Do you still recognize it?",
+        lambda at: [Cut("o1", "p2", at + 60, 20), Crash("o1", at + 74), Restart("o1", at + 76)],
+    ),
+    Situation(
+        "a partition gets two markers out of order",
+        "A committed result follows an open one. May consumers read it yet?",
+        lambda at, later: [Cut("ctl", "o1", at + 46, later - 46)],
+        after=(120, 124, 128, 132),
+    ),
+    Situation(
+        "a partition loses power",
+        "Does the partition save each result and marker before it confirms them?",
+        lambda at, later: [PowerLoss("o2", at + later), Restart("o2", at + later + 20)],
+        after=DURING,
+    ),
+)
+DECIDES = (
+    Situation(
+        "the coordinator's replies are lost",
+        "The worker repeats its request. Does it get the original decision?",
+        lambda at: [Cut("ctl", "p1", at, 70), Cut("ctl", "p2", at, 70)],
+    ),
+    Situation(
+        "a marker is delayed",
+        "Only one partition has the marker. May the worker be told that the transaction has ended?",
+        lambda at: [Delay(70, "ctl", "o2", at, 200)],
+    ),
+    Situation(
+        "a marker is lost",
+        "Does the coordinator resend the marker until the partition confirms it?",
+        lambda at: [Cut("ctl", "o2", at, 70)],
+    ),
+    Situation(
+        "a commit request arrives late",
+        "Another transaction is open by now. Which epoch does the request name?",
+        lambda at, later: [
+            Delay(55, "p2", "ctl", at + later, 12),
+            Cut("p1", "o2", at + later, 130),
+            Crash("p1", at + later + 100),
+            Restart("p1", at + later + 200),
+        ],
+        after=DURING[:2],
+    ),
+)
+REMEMBERS = (
+    Situation(
+        "the coordinator loses power",
+        "One partition may already have the marker. Was the decision saved before it was sent?",
+        lambda at, later: [PowerLoss("ctl", at + later), Restart("ctl", at + later + 25)],
+        after=DURING,
+    ),
+    Situation(
+        "a marker is lost, and the coordinator loses power",
+        "Only one partition has the marker. Does the coordinator resend it after the restart?",
+        lambda at: [
+            Cut("ctl", "o2", at, 120),
+            PowerLoss("ctl", at + 100),
+            Restart("ctl", at + 110),
+        ],
+    ),
+    Situation(
+        "a worker and the coordinator fail during a transaction",
+        "One partition has a result with this epoch. Could the same epoch be given out again?",
+        lambda at, later: [
+            Cut("p2", "o2", at, 150),
+            Crash("p2", at + later),
+            PowerLoss("ctl", at + later),
+            Restart("ctl", at + later + 10),
+            Restart("p2", at + 150),
+        ],
+        after=DURING[1:2],
+    ),
+    Situation(
+        "a partition misses an abort, and the coordinator crashes",
+        "That partition's consumers are blocked. Are abort markers resent after a restart too?",
+        lambda at: [
+            Pause("p2", at + 69, 100),
+            Cut("ctl", "o2", at + 110, 30),
+            Crash("ctl", at + 135),
+            Restart("ctl", at + 145),
+        ],
+    ),
+)
+PROTOCOL = ("begin", "begun", "write", "written", "end_txn", "marker", "marked")
+OLD_KINDS = ("end", "mark")  # in notebooks of version 1
+KINDS = (*PROTOCOL, *OLD_KINDS)
+#: It starts from a run with an abort, so that faults hit both kinds of decision.
+AIMED = Attack(
+    Adversary(
+        ("ctl", *LOGS),
+        (Lose(KINDS), Late(KINDS, (20, 90)), Repeat(KINDS), Kill((2, 30), power=True)),
+        cases=9,
+        since=200,
+        reach=50,
+        waives=("goes on",),  # two workers with a backlog can fence each other for a long time
+    ),
+    (replace(SEES[2], after=DURING[:1]),),
+)
+STORM = Schedule(
+    ("Crash", "PowerLoss", "Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
+    count=(1, 3),
+    nodes=("ctl", *LOGS, *WORKERS),
+    since=0.15,
+    until=0.8,
+    longest=0.5,
+)
+
+READS = "consumers read only committed results"
+ATOMIC = "transactions are atomic"
+DURABLE = "decisions survive a restart"
+SEEN = situations(RUNS, "readers see what counts", 2, *SEES, label=READS)
+ONE = situations(RUNS, "one decision", 2, *DECIDES, label=ATOMIC)
+STAYS = situations(RUNS, "a decision that stays", 1, *REMEMBERS, AIMED, label=DURABLE)
+GRADED = (SEEN, ONE, STAYS)
+HIDDEN = hidden(
+    RUNS, "mishaps of all kinds, hidden seeds", 3, STORM, *GRADED,
+    label="random faults, hidden seeds",
+)  # fmt: skip

@@ -1,0 +1,40 @@
+"""Lab 03 · Leases and fencing.
+
+The learner writes a storage that fences former leaders, the monitors that grant votes, and a
+server that leads while it holds a majority of them.
+"""
+
+from __future__ import annotations
+
+from dsviz.concepts.failover.lab._demo import BENCHMARK, DEMO
+from dsviz.concepts.failover.lab._hints import HINTS
+from dsviz.concepts.failover.lab._properties import RULES
+from dsviz.concepts.failover.lab._situations import AGAIN, HARMLESS, HIDDEN, ONE, SURVIVES
+from dsviz.concepts.failover.lab._steps import CHECKS
+from dsviz.concepts.failover.lab._version1 import VERSION1
+from dsviz.grading.kit import number, stepwise_lab
+from dsviz.old_names import moved_from
+
+__getattr__ = moved_from(__name__)
+
+LAB = stepwise_lab(
+    "03-failover",
+    "Leases and fencing",
+    (*CHECKS, HARMLESS, ONE, AGAIN, SURVIVES, HIDDEN),
+    DEMO,
+    BENCHMARK,
+    VERSION1,
+    numbers=(
+        number(
+            "seconds without writes", 40.5, 0.1,
+            "add up the worst case of detection, promotion and redirection",
+            near={10.5: "clients may still have the old address", 30: "detection comes first"},
+        ),
+        number(
+            "writes lost", 300, 1, "how many writes arrive during the 150 ms of lag?"
+        ),
+    ),
+    hints=HINTS,
+    rules=RULES,
+    visible_seeds=(1, 2, 3),
+)  # fmt: skip

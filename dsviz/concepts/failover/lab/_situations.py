@@ -1,0 +1,209 @@
+"""The faults of lab 03, and its graded checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.failover.lab import _invariants as invariants
+from dsviz.concepts.failover.lab._cluster import LEASE, MONITORS, SERVERS, cluster
+from dsviz.concepts.failover.lab._properties import PROMISES, a_vote_is_renewed
+from dsviz.grading.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.sim.faults import (
+    ClockSkew,
+    Crash,
+    Cut,
+    Delay,
+    Fault,
+    Partition,
+    Pause,
+    PowerLoss,
+    Restart,
+)
+
+
+def _forgetful(server: str, at: float) -> list[Fault]:
+    """Return faults that strike two leases after `at`: monitors restart, and miss `server`."""
+    at += 2 * LEASE
+    cut = Partition((server,), (*MONITORS, "storage"), at, LEASE)
+    return [cut, PowerLoss(("m1", "m2"), at + 5), Restart("m1", at + 10), Restart("m2", at + 10)]
+
+
+RUNS = Setting(cluster, (*PROMISES, invariants.votes_are_binding), ("Storage", "Server", "Monitor"))
+#: A vote that is not renewed costs only availability, so the hidden check does not judge it.
+STEADY = replace(RUNS, promises=(*RUNS.promises, a_vote_is_renewed))
+
+CALM = Situation(
+    "nothing goes wrong", "What does each reply guarantee to the server that receives it?"
+)
+SLEEPS = Situation(
+    "the leader is paused",
+    "The leader does not know that it was paused. What stops its reads and its writes?",
+    lambda at: [Pause("s1", at, 400)],
+)
+DIES = Situation(
+    "the leader crashes",
+    "When may the monitors vote for the other server?",
+    lambda at: [Crash("s1", at)],
+)
+INTERNAL = (
+    *("request_vote", "vote", "refused", "open", "append", "log", "fenced"),
+    *("ask", "yes", "no", "outdated"),  # their names in version 1
+)
+AIMED = Attack(
+    Adversary(
+        (*MONITORS, "storage"),
+        (
+            Late(INTERNAL, (50, 200, 320)),
+            Lose(("vote", "yes", "log")),
+            Repeat(("request_vote", "ask", "append")),
+            Kill((5,), power=True),
+            Kill((5,), SERVERS),
+            Freeze((200,), SERVERS),
+            Isolate((200,), SERVERS, among=(*MONITORS, "storage")),
+        ),
+        cases=9,
+        since=0,
+        until=320,
+        reach=60,
+        waives=("goes on",),  # split votes can outlast any deadline
+    ),
+    (CALM, Situation("the leader pauses", "", lambda at: [Pause("s1", at, 220)])),
+)
+
+HARMLESS = situations(
+    RUNS,
+    "an old leader does no harm",
+    2,
+    CALM,
+    SLEEPS,
+    Situation(
+        "a write comes late",
+        "Is the sender still the leader when its write arrives?",
+        lambda at: [
+            Delay(300, "s1", "storage", at, 60),
+            Partition(("s1",), MONITORS, at + 30, 400),
+            Cut("storage", "s2", at, 420),
+        ],
+    ),
+    Situation(
+        "an answer comes late",
+        "Has the storage changed since it sent this reply?",
+        lambda at: [
+            Delay(600, "storage", "s1", at, 720),
+            Pause("s1", at + 60, 250),
+            Crash("s2", at + 400),
+        ],
+    ),
+    Situation(
+        "the storage loses power",
+        "What must the storage save before it replies?",
+        lambda at: [PowerLoss("storage", at), Restart("storage", at + 10)],
+    ),
+    Situation(
+        "the storage's replies overtake each other",
+        "Can a late reply of the same epoch replace the log with a shorter one?",
+        lambda at: [Delay(70, "storage", "s1", at, 30), Delay(50, "storage", "s1", at + 100, 30)],
+    ),
+    AIMED,
+    label="a former leader is fenced",
+)
+ONE = situations(
+    RUNS,
+    "one leader at a time",
+    1,
+    Situation(
+        "the leader hears no monitor",
+        "The leader reads from memory. How long can it be sure that there is no other leader?",
+        lambda at: [Partition(("s1",), (*MONITORS, "storage"), at, 400)],
+    ),
+    Situation(
+        "the leader hears one monitor",
+        "The other two monitors can elect a new leader. Is one vote enough?",
+        lambda at: [Partition(("s1",), ("m2", "m3", "storage"), at, 400)],
+    ),
+    Situation(
+        "clocks differ",
+        "Whose clock decides when a vote expires? Do you compare times from two clocks?",
+        lambda at: [
+            *(ClockSkew(one, 120) for one in MONITORS),
+            Partition(("s1",), (*MONITORS, "storage"), at, 400),
+        ],
+    ),
+    Situation(
+        "answers are late",
+        "Does the lease start when you send the request, or when the reply arrives?",
+        lambda at: [
+            *(Delay(110, one, "s1", at - 40, 60) for one in MONITORS),
+            *(Cut("s1", one, at, 400) for one in (*MONITORS, "storage")),
+        ],
+    ),
+    Situation(
+        "the monitors' clocks are behind",
+        "A monitor can measure a lease only on its own clock. Which times does it compare?",
+        lambda at: [
+            *(ClockSkew(one, -120) for one in MONITORS),
+            Partition(("s1",), (*MONITORS, "storage"), at, 200),
+        ],
+    ),
+    Situation(
+        "a vote from an earlier epoch arrives late",
+        "The server has started a new epoch since it asked for this vote. Does it still count?",
+        lambda at: [
+            Crash("s2", 0),
+            Cut("s1", "m2", 0, 8),
+            Cut("s1", "m3", 0, 100),
+            Delay(20, "m1", "s1", 0, 8),  # m1 votes in epoch 1, and m2 in epoch 2
+            Crash("s1", 8),
+            Restart("s1", 10),
+        ],
+    ),
+)
+AGAIN = situations(
+    RUNS,
+    "votes survive a restart",
+    1,
+    Situation(
+        "two monitors lose power",
+        "Could a vote from before the power loss still be valid?",
+        lambda at: [
+            Partition(("s1",), (*MONITORS, "storage"), at, 400),
+            PowerLoss(("m1", "m2"), at + 5),
+            Restart("m1", at + 10),
+            Restart("m2", at + 10),
+        ],
+    ),
+    # Late enough for monitors that are slow to lend their first vote; either server may have it.
+    *(
+        Situation(
+            f"{server} is cut off later in the run, and two monitors lose power",
+            "After which starts could the monitor's previous vote still be valid?",
+            partial(_forgetful, server),
+        )
+        for server in SERVERS
+    ),
+)
+
+STORM = Schedule(
+    ("Crash", "Pause", "Partition", "Cut", "Delay", "Duplicate", "Reorder"),
+    (1, 3), (*SERVERS, *MONITORS), since=0.15, until=0.7, longest=0.4,
+)  # fmt: skip
+
+SURVIVES = situations(
+    STEADY,
+    "goes on without a server or a monitor",
+    1,
+    DIES,
+    Situation(
+        "a monitor crashes",
+        "How many of three votes are enough?",
+        lambda at: [Crash("m1", at), Pause("s1", at + 50, 300)],
+    ),
+    label="survives one failure",
+)
+HIDDEN = hidden(
+    RUNS, "mishaps of all kinds, hidden seeds", 3, STORM, HARMLESS, ONE, AGAIN,
+    label="random faults, hidden seeds",
+)  # fmt: skip

@@ -1,0 +1,86 @@
+"""The faults of lab 06, and its graded checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.load_balancing.lab._cluster import cluster
+from dsviz.concepts.load_balancing.lab._invariants import SERVERS, follows_the_rules
+from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Restart, Slow
+
+RUNS = Setting(cluster, (no_errors, follows_the_rules), ("Balancer",))
+
+
+def failing(**ill: float) -> Setting:
+    """Return the setting in which these servers fail fast, each for so many ms."""
+    return replace(RUNS, cluster=partial(cluster, ill=ill))
+
+
+CALM = Situation("nothing goes wrong", "When is a request no longer in flight?")
+SLOW = Situation(
+    "a server is slow",
+    "When an attempt times out, what happens to that server's in-flight count?",
+    lambda at: [Slow("s2", 8, at, 200)],
+)
+AWAY = Situation(
+    "a server crashes",
+    "A crashed server sends no errors. How does the balancer notice it?",
+    lambda at: [Crash("s3", at), Restart("s3", at + 180)],
+)
+ILL = Situation(
+    "a server fails fast",
+    "This server looks idle because it fails quickly. What else do you track about it?",
+)
+MANY = Situation(
+    "most servers fail fast",
+    "If you eject almost every server, which servers are left to handle the load?",
+)
+# It lasts long: servers are drawn by chance, and few choices show that only two were looked at.
+TWO_LEFT = Situation(
+    "four servers are down for a long time",
+    MANY.advice,
+    lambda at: [
+        fault for s in SERVERS[:4] for fault in (Crash(s, at + 200), Restart(s, at + 1400))
+    ],
+)
+STORM = Schedule(
+    ("Crash", "Pause", "Slow"), (1, 3), SERVERS, since=0.15, until=0.8, longest=0.4
+)  # fmt: skip
+AIMED = Attack(
+    Adversary(
+        SERVERS,
+        (Lose(), Late(ms=(25, 60)), Repeat(), Kill((60, 160)), Freeze((60, 160))),
+        cases=8,
+        since=120,
+        until=300,
+        reach=40,
+    )
+)
+# With exactly three servers ready, a miscount changes whether the others may be asked.
+THREE_LEFT = Situation("three servers fail fast", "", setting=failing(s1=500.0, s2=500.0, s3=500.0))
+
+BUSY = situations(RUNS, "the less busy of two", 2, CALM, SLOW, label="two choices")
+RESTS = situations(
+    failing(s1=220.0), "who fails gets a rest", 1, ILL, AIMED, label="circuit breakers"
+)
+HALF = situations(
+    failing(s1=200.0, s2=200.0, s3=200.0, s4=200.0, s5=200.0),
+    "half of them go on",
+    1,
+    MANY,
+    TWO_LEFT,
+    THREE_LEFT,
+    label="panic threshold",
+)
+AGAIN = situations(RUNS, "another try, if it can help", 1, AWAY, label="retries")
+
+GRADED = (BUSY, RESTS, HALF, AGAIN)
+HIDDEN = hidden(
+    failing(s6=150.0), "mishaps by chance, hidden seeds", 3, STORM, *GRADED,
+    label="random faults (hidden)",
+)  # fmt: skip

@@ -1,0 +1,104 @@
+"""The faults of lab 19, and its graded checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.log_based_storage.lab._cluster import cluster, crowded, quiet
+from dsviz.concepts.log_based_storage.lab._properties import PROMISES
+from dsviz.grading.adversary import Adversary, Kill
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.sim.faults import Crash, PowerLoss, Restart
+
+# Compactions begin at multiples of 30 ms after a start, and each situation with one of them.
+RUNS = Setting(cluster, PROMISES, ("Store",), begin=150.0, spread=1)
+RUSH = replace(RUNS, cluster=partial(cluster, rush=120))
+QUIET = replace(RUNS, cluster=quiet)
+
+CALM = Situation("nothing goes wrong", "If a key has several records, which is the latest?")
+STARTS = situations(
+    RUNS,
+    "it starts again",
+    2,
+    CALM,
+    Situation(
+        "the store restarts after a compaction",
+        "The index is rebuilt from the segments. Which records of this key do they contain?",
+        lambda at, later: [Crash("s", at + later), Restart("s", at + later + 5)],
+        after=(12.5, 24.5),
+    ),
+    label="the index is rebuilt after a restart",
+)
+MERGES = situations(
+    RUNS,
+    "it may crash in a merge",
+    1,
+    Situation(
+        "the store crashes during a compaction",
+        "Which segments exist at the moment of the crash, and which does the manifest list?",
+        lambda at, later: [Crash("s", at + later), Restart("s", at + later + 5)],
+        after=(1.5, 5.5, 8.5, 9.5, 10.5, 11.5),
+    ),
+    # The second fault strikes during the recovery from the first, or soon after it.
+    Attack(
+        Adversary(("s",), (Kill((3,)), Kill((3,), power=True)), 12, since=60, until=200, reach=30)
+    ),
+    label="compaction survives a crash",
+)
+CRASH_THEN_POWER = Situation(
+    "the store crashes during a write, and the power fails after the restart",
+    "A crash keeps the page cache. Does the store rely on anything that is only there?",
+    lambda at, later: [
+        Crash("s", at + later),
+        Restart("s", at + later + 1),
+        PowerLoss("s", at + later // 25 * 25 + 14),
+        Restart("s", at + later // 25 * 25 + 15),
+    ],
+    after=tuple(25 * change + ms for change in range(4) for ms in (1.5, 3.5)),
+    setting=QUIET,
+)
+POWER = situations(
+    RUNS,
+    "it may lose its power",
+    1,
+    Situation(
+        "the power fails",
+        "A power loss undoes unsynced writes. Was the record durable when you acknowledged it?",
+        lambda at, later: [PowerLoss("s", at + later), Restart("s", at + later + 5)],
+        after=(-21.5, -10.5, 5.5, 9.5, 10.5, 11.5, 12.5, 13.5),
+    ),
+    CRASH_THEN_POWER,
+    label="writes survive a power loss",
+)
+FITS = situations(
+    RUSH,
+    "the disk is never too full",
+    1,
+    Situation(
+        "writes arrive faster than compaction frees space",
+        "A compaction writes before it deletes. How much free space does it need?",
+    ),
+    Situation(
+        "the disk fills up while all keys are live",
+        "How many records can a compaction write, and is there always room for that many?",
+        setting=replace(RUNS, cluster=crowded),
+    ),
+    Situation(
+        "the store crashes in several compactions in a row",
+        "Does your recovery delete the output of an interrupted compaction?",
+        lambda at: [
+            fault
+            for begin in (0, 34, 68, 102, 136, 170)
+            for fault in (Crash("s", at + begin + 2), Restart("s", at + begin + 4))
+        ],
+    ),
+    label="the disk never overflows",
+)
+STORM = Schedule(("Crash", "PowerLoss"), (1, 3), ("s",), since=0.2, until=0.7, longest=0.1)
+
+GRADED = (STARTS, MERGES, FITS, POWER)
+HIDDEN = hidden(
+    RUNS, "mishaps by chance, hidden seeds", 3, STORM, *GRADED, label="random faults, hidden seeds"
+)

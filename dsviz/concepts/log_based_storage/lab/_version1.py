@@ -1,0 +1,19 @@
+"""The names and steps of lab 19 in notebooks of version 1."""
+
+from __future__ import annotations
+
+from dsviz.concepts.log_based_storage.lab._situations import CALM, RUNS
+from dsviz.grading.kit import (
+    Renamed,
+    Version1,
+    situations,
+)
+
+WRITTEN = {"Store": "store"}
+VERSION1 = Version1(
+    cells=WRITTEN,
+    classes={},
+    rules={number: number for number in range(1, 7)},
+    steps=(situations(RUNS, "it stores", 0, CALM, step="store", label="reads and writes work"),),
+    messages=(Renamed("most", "usage"),),
+)

@@ -1,0 +1,136 @@
+"""The faults of lab 15, and its graded checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.offset_management.lab._cluster import back_and_forth, cluster, new_log
+from dsviz.concepts.offset_management.lab._properties import JUDGED
+from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.sim.faults import Crash, Cut, Delay, Pause, Restart
+
+ALONE = Setting(partial(cluster, "Consumer", ("c1",)), JUDGED, ("Consumer",))
+RUNS = Setting(partial(cluster, "Consumer", ("c1", "c2")), JUDGED, ("Consumer",))
+MOVING = replace(RUNS, cluster=back_and_forth)
+
+COUNTS = (
+    Situation(
+        "nothing goes wrong",
+        "Records finish out of order, and offsets have gaps. Which is the lowest unfinished one?",
+    ),
+    Situation(
+        "the consumer crashes",
+        "It resumes at the committed offset. Does that include the records that were in progress?",
+        lambda at: [Crash("c1", at), Restart("c1", at + 10)],
+    ),
+    Situation(
+        "replies to polls are delayed",
+        "You polled more than once for the same offset. Does this reply match your position?",
+        lambda at: [Delay(35, "log", "c1", at, 60)],
+    ),
+    Situation(
+        "a reply from before a crash is delayed",
+        "Your position was higher before the crash. Does this reply match your position now?",
+        # A slow record holds the committed offset back at this time.
+        lambda at: [Delay(20, "log", "c1", 260, 20), Crash("c1", 280), Restart("c1", 282)],
+    ),
+)
+SHARES = (
+    Situation(
+        "the partition is handed over",
+        "Some records are in progress and others are waiting. Which consumer processes each?",
+    ),
+    Situation(
+        "an assignment is delayed",
+        "You already have this epoch. Should a second copy of the assignment reset your state?",
+        lambda at: [
+            Crash("c2", at),
+            Restart("c2", at + 5),
+            Crash("c1", at),
+            Delay(35, "log", "c2", at, 60),
+        ],
+    ),
+    Situation(
+        "an old assignment is delayed",
+        "A newer epoch has started since this was sent. Do you ignore older ones?",
+        lambda at, late: [
+            Crash("c2", at),
+            Restart("c2", at + 5),
+            Delay(late, "log", "c2", at + 5, 10),
+            Crash("c2", at + 15),
+            Restart("c2", at + 20),
+        ],
+        after=(40, 47, 54),
+    ),
+    Situation(
+        "a consumer pauses, and another takes over",
+        "It wakes up after losing the partition. Does it send its own epoch with each commit?",
+        lambda at: [Pause("c2", at, 90)],
+    ),
+    Situation(
+        "records and a revoke are delayed",
+        "The partition has moved since this was sent. Which epoch does it belong to?",
+        lambda at, late: [Delay(late, "log", "c1", 50, 15)],
+        after=(25, 350, 130),
+        setting=MOVING,
+    ),
+)
+REASSIGNED = Situation(
+    "a busy consumer pauses, and gets the partition back without a revoke",
+    "Another consumer has made progress since. Do you discard the state of the earlier epoch?",
+    lambda at: [
+        Cut("log", "c2", at, 100),  # builds a backlog, so records are waiting when c2 pauses
+        Pause("c2", at + 117, 170),
+        Crash("c1", at + 232),
+    ],
+    setting=replace(RUNS, spread=1),
+)
+FROM_ZERO = Situation(
+    "the log starts at offset 0",
+    "Do you distinguish offset 0 from None?",
+    setting=replace(ALONE, cluster=new_log),
+)
+GONE = Situation(
+    "the committed offset expires",
+    "There is no committed offset. Where can you start without skipping, and who must be told?",
+    lambda at: [
+        *(Crash(name, at) for name in ("c1", "c2")),
+        *(Restart(name, at + 115) for name in ("c1", "c2")),
+    ],
+)
+FROM_LOG = ("records", "assigned", "revoke")
+AIMED = Attack(
+    Adversary(
+        ("c1", "c2"),
+        (
+            Lose((*FROM_LOG, "commit", "released")),
+            Late(FROM_LOG, (15, 40, 130)),
+            Kill((2, 60)),
+            Freeze((60,)),
+        ),
+        cases=18,
+        until=250,
+        reach=40,
+    )
+)
+STORM = Schedule(
+    ("Crash", "Pause", "Cut", "Loss"),
+    count=(1, 3),
+    nodes=("c1", "c2", "log"),
+    since=0.15,
+    until=0.5,
+    longest=0.2,
+)
+
+COUNTED = situations(ALONE, "the number is true", 2, *COUNTS, label="commits are safe")
+SHARED = situations(
+    RUNS, "the log changes hands", 2, *SHARES, AIMED, REASSIGNED, label="handovers are safe"
+)
+FOUND = situations(RUNS, "a lost offset", 1, GONE, FROM_ZERO, label="a missing offset is handled")
+GRADED = (COUNTED, SHARED, FOUND)
+HIDDEN = hidden(
+    RUNS, "mishaps by chance, hidden seeds", 3, STORM, *GRADED, label="random faults, hidden seeds"
+)

@@ -1,0 +1,41 @@
+"""Lab 12 · In-sync replicas.
+
+The learner writes the leader's side of a broker, the controller's decisions, and how the producer
+reports the outcome of a send.
+"""
+
+from __future__ import annotations
+
+from dsviz.concepts.producer_acks.lab._demo import BENCHMARK, DEMO
+from dsviz.concepts.producer_acks.lab._properties import RULES
+from dsviz.concepts.producer_acks.lab._situations import GOES_ON, HIDDEN, KEPT, ONCE, SAFE
+from dsviz.concepts.producer_acks.lab._step_properties import STEP_RULES
+from dsviz.concepts.producer_acks.lab._steps import CHECKS
+from dsviz.concepts.producer_acks.lab._version1 import VERSION1
+from dsviz.grading.kit import number, stepwise_lab
+from dsviz.old_names import moved_from
+
+__getattr__ = moved_from(__name__)
+
+LAB = stepwise_lab(
+    "12-producer-acks",
+    "In-sync replicas",
+    (*CHECKS, KEPT, ONCE, SAFE, GOES_ON, HIDDEN),
+    DEMO,
+    BENCHMARK,
+    VERSION1,
+    numbers=(
+        number(
+            "records lost", 40, 1, "how many records arrive during the 20 ms of replication lag?"
+        ),
+        number(
+            "minutes without writes",
+            12.9,
+            0.5,
+            "how often are two or three of three down at once, and how long is a month?",
+            near={1283: "that is for min.insync.replicas=3: one broker is enough to stop writes"},
+        ),
+    ),
+    visible_seeds=(1, 2, 3),
+    rules=RULES | STEP_RULES,
+)

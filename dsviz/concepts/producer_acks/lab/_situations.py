@@ -1,0 +1,267 @@
+"""The faults of lab 12, and its graded checks."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.producer_acks.lab import _invariants as invariants
+from dsviz.concepts.producer_acks.lab._cluster import BROKERS, Agrees, Sends, cluster
+from dsviz.concepts.producer_acks.lab._properties import OUTCOME
+from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import (
+    Attack,
+    Setting,
+    Situation,
+    hidden,
+    situations,
+)
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Partition, Pause, PowerLoss, Restart
+from dsviz.sim.node import Node
+
+
+def setting(*stand_ins: str) -> Setting:
+    """Return the setting in which these nodes are not the student's yet."""
+    protocol = partial(invariants.follows_the_protocol, stand_ins=stand_ins)
+    partners: dict[str, type[Node]] = {"Controller": Agrees, "Producer": Sends}
+    return Setting(
+        cluster, (no_errors, protocol, *OUTCOME), ("Broker", "Controller", "Producer"), partners
+    )
+
+
+RUNS, BROKERS_ALONE, NO_PRODUCER = setting(), setting("ctl", "p"), setting("p")
+
+# What can go wrong, by the class that has to think of it ----------------------------------------
+
+ACKNOWLEDGES = (
+    Situation("nothing goes wrong", "Which replicas must have a record before you acknowledge it?"),
+    Situation(
+        "the leader dies",
+        "Would a record survive if the leader crashed right after acknowledging it?",
+        lambda at, later: [Crash("b1", at + later)],
+        after=(0, 10, 20),
+    ),
+    Situation(
+        "the leader dies after a read",
+        "Which records may a consumer see, given that the leader can crash at any moment?",
+        lambda at: [Cut("b1", "b2", at, 100), Cut("b1", "b3", at, 100), Crash("b1", at + 60)],
+    ),
+    Situation(
+        "a follower pauses, and the leader dies",
+        "Does every broker that can be elected have the record?",
+        lambda at: [Pause("b2", at, 80), Crash("b1", at + 70)],
+    ),
+)
+IS_CUT_OFF = Situation(
+    "the leader is cut off, with a follower",
+    "Do you stop waiting for a follower before the controller has removed it from the ISR?",
+    lambda at: [Partition(("b1", "b3", "p"), ("b2", "ctl", "watch"), at, 300)],
+)
+HEARS_NOTHING = (
+    Situation(
+        "a follower is cut off for good",
+        "Two brokers are healthy. When does the leader stop waiting for the third?",
+        lambda at: [Cut("b1", "b2", at)],
+    ),
+    Situation(
+        "a follower is cut off for good, and the first proposals are lost",
+        "The controller never answered. Do you ask again?",
+        lambda at: [Cut("b1", "b2", at), Cut("b1", "ctl", at, 230)],
+    ),
+    Situation(
+        "the old leader returns, and is then cut off for good",
+        "Does a newly elected leader also remove slow followers?",
+        lambda at: [Crash("b1", at), Restart("b1", at + 10), Cut("b2", "b1", at + 160)],
+    ),
+)
+IS_ALONE = Situation(
+    "the followers are cut off, and the leader loses power",
+    "How many brokers have a record when you acknowledge it?",
+    lambda at: [
+        Cut("b1", "b2", at, 260),
+        Cut("b1", "b3", at, 260),
+        PowerLoss("b1", at + 240),
+        Restart("b1", at + 300),
+    ],
+)
+ELECTS = (
+    Situation(
+        "the leader loses power and is back soon",
+        "A broker that has lost power may have lost its log. Which broker should lead?",
+        lambda at: [PowerLoss("b1", at), Restart("b1", at + 20)],
+    ),
+    Situation(
+        "an eligible replica loses power",
+        "It had every committed record when it left the ISR. Does it still have them?",
+        lambda at: [
+            Cut("b1", "b2", at, 260),
+            Cut("b1", "b3", at, 260),
+            PowerLoss("b2", at + 200),
+            Restart("b2", at + 205),
+            Crash("b1", at + 210),
+        ],
+    ),
+    Situation(
+        "a fetch arrives late",
+        "A fetch from an earlier epoch may describe a log that has since been truncated.",
+        lambda at: [
+            Cut("p", "b1", at, 300),
+            Delay(60, "b2", "b1", at + 40, 40),
+            PowerLoss("b2", at + 80),
+            Restart("b2", at + 82),
+            Cut("b1", "b2", at + 82, 200),
+            Crash("b1", at + 150),
+            Pause("b3", at + 150, 200),
+        ],
+    ),
+    Situation(
+        "a follower returns, but receives no records",
+        "Any member of the ISR can be elected. What must a follower have before it joins?",
+        lambda at: [
+            Pause("b2", at, 170),
+            Cut("b1", "b2", at + 160, 200),
+            Crash("b1", at + 200),
+            Pause("b3", at + 200, 200),
+        ],
+    ),
+    Situation(
+        "a proposal arrives late",
+        "The ISR has changed since this proposal was sent. Does the controller still accept it?",
+        lambda at: [
+            Crash("b2", at),
+            Restart("b2", at + 10),
+            Delay(250, "b1", "ctl", at + 12, 40),
+            Cut("b1", "b2", at + 70, 400),
+            Crash("b1", at + 310),
+            Pause("b3", at + 310, 200),
+        ],
+    ),
+    Situation(
+        "the answer to a proposal is lost",
+        "You proposed a larger ISR and got no answer. Which brokers may be in it now?",
+        lambda at: [
+            Pause("b3", at, 160),
+            Cut("ctl", "b1", at + 158, 150),
+            Cut("ctl", "b2", at + 158, 150),
+            Crash("b1", at + 260),
+            Pause("b2", at + 260, 200),
+        ],
+    ),
+    Situation(
+        "all brokers crash",
+        "Every broker has restarted. Does your controller still have one that it can elect?",
+        lambda at: [
+            *(Crash(broker, at) for broker in BROKERS),
+            *(Restart(broker, at + 30) for broker in BROKERS),
+        ],
+    ),
+    Situation(
+        "the controller loses power",
+        "Does the controller remember everything that it has announced?",
+        lambda at: [
+            Pause("b2", at, 210),
+            Crash("b1", at + 200),
+            PowerLoss("ctl", at + 200),
+            Restart("ctl", at + 205),
+        ],
+    ),
+)
+KNOWS = (
+    Situation(
+        "answers to the producer get lost",
+        "The record may have been appended although no reply arrived. What should you report?",
+        lambda at: [Cut("b1", "p", at, 420)],
+    ),
+    Situation(
+        "answers to the producer come late",
+        "The record was sent again before its answer came. How many answers will there be?",
+        lambda at: [Delay(60, "b1", "p", at, 100)],
+    ),
+    Situation(
+        "the followers pause for a long time",
+        "A record was sent several times. What does each answer say, and what does a missing one?",
+        lambda at: [Pause("b2", at, 630), Pause("b3", at, 630)],
+    ),
+    Situation(
+        "one attempt is unanswered, and the refusals of the others arrive twice",
+        "Do you count refusals, or the attempts that were refused?",
+        lambda at: [
+            Pause("b2", at, 630),
+            Pause("b3", at, 630),
+            Duplicate(1.0, "b1", "p", at, 400),
+        ],
+    ),
+)
+_LEADS_AGAIN = Situation(
+    "a leader is reelected after its log was truncated",
+    "The followers' logs have changed too. What do you still remember from your earlier epoch?",
+    lambda at: [
+        Partition(("b1", "b3"), ("b2", "ctl", "watch"), at, 200),  # b3 gets records that b2 lacks
+        Cut("p", "b2", at, 450),  # b2 leads, and its log stays short
+        Cut("b3", "b2", at + 200, 40),  # b1 rejoins first, so it is the next leader
+        Cut("b2", "watch", at + 280, 250),
+        Cut("b3", "b1", at + 280, 250),
+    ],
+)
+WISHES = ("alter_isr", "role", "restarted", "fetch", "stored")
+#: It starts from runs in which the list shrinks and grows, so that faults hit those changes.
+#: Brokers only crash, because a power loss at the wrong broker loses records in any design.
+AIMED = Attack(
+    Adversary(
+        (*BROKERS, "ctl"),
+        (
+            Lose(WISHES),
+            Late(WISHES, (60, 200)),
+            Repeat(WISHES),
+            Kill((2, 120), BROKERS),
+            Kill((2,), ("ctl",), power=True),
+        ),
+        cases=6,
+        since=150,
+        until=420,
+        reach=60,
+    ),
+    (
+        Situation("a follower is cut off for a while", "", lambda at: [Cut("b1", "b2", at, 220)]),
+        ELECTS[0],
+    ),
+)
+STORM = Schedule(
+    ("Crash", "Pause", "Partition", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
+    count=(1, 3),
+    nodes=BROKERS,
+    since=0.15,
+    until=0.8,
+    longest=0.5,
+)
+
+KEPT = situations(
+    RUNS,
+    "what is reported stays",
+    2,
+    *ACKNOWLEDGES,
+    IS_CUT_OFF,
+    IS_ALONE,
+    label="acknowledged records survive",
+)
+ONCE = situations(RUNS, "once, or not at all", 1, *KNOWS, label="no duplicates or false failures")
+SAFE = situations(RUNS, "a safe replica leads", 1, *ELECTS, AIMED, _LEADS_AGAIN)
+
+GOES_ON = situations(
+    RUNS,
+    "goes on without a follower",
+    1,
+    *HEARS_NOTHING,
+    label="writes continue without a follower",
+)
+HIDDEN = hidden(
+    RUNS,
+    "mishaps of all kinds, hidden seeds",
+    3,
+    STORM,
+    KEPT,
+    ONCE,
+    SAFE,
+    label="random faults, hidden seeds",
+)

@@ -1,0 +1,140 @@
+"""The faults of lab 13, its graded checks, and the rule that each property belongs to."""
+
+from __future__ import annotations
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.producer_batching.lab import _invariants as invariants
+from dsviz.concepts.producer_batching.lab import _properties as mine
+from dsviz.concepts.producer_batching.lab._cluster import cluster, without_flush
+from dsviz.grading.adversary import Adversary, Late, Lose, Repeat
+from dsviz.grading.kit import (
+    Attack,
+    Rule,
+    Setting,
+    Situation,
+    hidden,
+    promises,
+    situations,
+)
+from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Pause, Restart
+
+LOG = promises.log(mine.DEADLINE)[:-1]  # `invariants.recovers` replaces its deadline
+SENDING = (
+    LOG[0],
+    mine.small_batches,
+    invariants.batches_keep_their_numbers,
+    invariants.confirms_what_is_stored,
+    *LOG[1:],
+    mine.in_order,
+    mine.leaves_in_time,
+)
+EVERYTHING = (
+    *SENDING,
+    mine.keeps_to_its_room,
+    mine.tells_in_time,
+    mine.knows_what_never_left,
+    invariants.gives_up_only_when_it_must,
+    invariants.recovers,
+    mine.flushes,
+)
+RUNS = Setting(cluster, EVERYTHING, ("Producer",))
+NO_FLUSH = Setting(without_flush, (*SENDING, invariants.recovers), ("Producer",))
+COST = Setting(cluster, (LOG[0], mine.waits_for_company), ("Producer",))
+RULES = {
+    "keeps to its limits": Rule(2),
+    "leaves in time": Rule(3, "Do you look for a batch to send whenever something changes?"),
+    "keeps to its room": Rule(7, "Which records occupy the buffer, and when is each released?"),
+    "tells in time": Rule(8, "The deadline runs from the call of send(), wherever the record is."),
+    "knows what never left": Rule(8, "Can the broker store a record that you never sent?"),
+    invariants.GIVES_UP: Rule(8),
+    invariants.CONFIRMED: Rule(1, "Which batches does a reply from the broker confirm?"),
+    "acked records survive": Rule(1),
+    "failed means absent": Rule(1, "A batch that was sent may still be stored."),
+    invariants.NUMBERED: Rule(5, "The broker recognizes a retry only by its number."),
+    "no record twice": Rule(5),
+    "what was read stays": Rule(5),
+    "in order": Rule(5),
+    "goes on": Rule(6),
+    "flushes": Rule(9, "Several calls of flush() may wait. When may each return?"),
+    "waits for company": Rule(4, "When may you send a batch that is not full?", cost=True),
+    "no errors": Rule(10),
+    "comes to rest": Rule(10),
+}
+
+CALM = Situation("nothing goes wrong", "Which conditions make a batch ready to send?")
+SENDS_AGAIN = (
+    Situation(
+        "acknowledgments are lost",
+        "The batch is stored, but you cannot know that. How does the broker recognize a retry?",
+        lambda at: [Cut("b", "p", at, 40)],
+    ),
+    Situation(
+        "a replica is briefly unreachable",
+        "A batch was refused while others were in flight. What keeps them in order?",
+        lambda at: [Cut("r", "b", at, 70)],
+    ),
+    Situation(
+        "a batch is lost",
+        "No reply arrives for this batch. What does the broker do with the later ones?",
+        lambda at: [Cut("p", "b", at, 40)],
+    ),
+    Situation(
+        "replies are delayed and duplicated",
+        "How many replies can arrive for one batch?",
+        lambda at: [Delay(45, "b", "p", at, 60), Duplicate(1.0, "b", "p", at, 120)],
+    ),
+    Situation(
+        "a refusal arrives after the batch is stored",
+        "A retry has succeeded since this reply was sent. Do you still have that batch?",
+        lambda at: [Cut("r", "b", at - 30, 80), Delay(150, "b", "p", at, 50)],
+    ),
+)
+HOLDS_OUT = (
+    Situation(
+        "nothing reaches the broker",
+        "Records keep arriving. How long may each wait, and which ones might still be stored?",
+        lambda at: [Cut("p", "b", at, 320)],
+    ),
+    Situation(
+        "the broker freezes",
+        "Your batches are in flight and get no reply. How many more records may you accept?",
+        lambda at: [Pause("b", at, 320)],
+    ),
+)
+DIES = Situation(
+    "the producer crashes and restarts",
+    "What has the application been told about the records that were in memory?",
+    lambda at: [Crash("p", at), Restart("p", at + 30)],
+)
+WIRED = ("produce", "ack", "error", "stored", "refused")  # the last two are from version 1
+#: It starts from runs with refusals and retries, so that a late reply meets a stored batch.
+AIMED = Attack(
+    Adversary(
+        ("p",),
+        (Lose(WIRED), Late(WIRED, (30, 70, 200)), Repeat(WIRED)),
+        cases=18,
+        since=100,
+        reach=100,
+    ),
+    SENDS_AGAIN[1:3],
+)
+STORM = Schedule(
+    ("Pause", "Cut", "Loss", "Delay", "Duplicate"), (1, 3), ("b", "r"), since=0.15, until=0.7
+)
+
+ONCE = situations(
+    RUNS,
+    "once, and in order",
+    2,
+    CALM,
+    *SENDS_AGAIN,
+    DIES,
+    AIMED,
+    label="records are stored once and in order",
+)
+LASTS = situations(RUNS, "holds out", 2, *HOLDS_OUT, label="limits hold during an outage")
+GRADED = (ONCE, LASTS, situations(COST, "waits for company", 1, CALM, label="batches linger"))
+HIDDEN = hidden(
+    RUNS, "mishaps of all kinds, hidden seeds", 3, STORM, ONCE, LASTS,
+    label="random faults, hidden seeds",
+)  # fmt: skip

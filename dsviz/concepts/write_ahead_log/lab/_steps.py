@@ -1,0 +1,299 @@
+"""The check of each step of lab 18. Its first run has the fault that motivates the step.
+
+The seed of a run decides which sectors a torn write leaves, so each run has a fixed one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import cycle
+
+from dsviz.concepts.write_ahead_log.lab import _step_properties as own
+from dsviz.concepts.write_ahead_log.lab._cluster import FSYNC, HOP
+from dsviz.concepts.write_ahead_log.lab._journal import BODY
+from dsviz.concepts.write_ahead_log.lab._properties import RECOVERS, no_surprises, shares_syncs
+from dsviz.grading.lab import Case, Check, Classes, Property
+from dsviz.sim.faults import BitRot, Crash, DiskFailure, Fault, PowerLoss, Restart
+from dsviz.sim.network import Network
+from dsviz.sim.node import Client, Node, Op
+from dsviz.sim.open_loop import OpenLoop
+from dsviz.sim.scenario import Scenario
+
+TRANSFERS = (("A", "B", 30), ("B", "C", 20), ("C", "A", 6), ("A", "C", 11), ("B", "A", 3))
+AMOUNT = 18  # the offset of the amount in a record's body
+
+
+@dataclass(frozen=True)
+class Run:
+    """A run that is small enough to follow, with transfers and audits at the given times in ms."""
+
+    name: str
+    advice: str
+    transfers: Sequence[float]
+    audits: Sequence[float]
+    faults: Sequence[Fault] = ()
+    seed: int = 1
+    checkpoint_every: float = 10_000.0
+    first_redo_point: int = 0
+    recovery_delay: float = 8.0
+    probes: Sequence[Op] = ()
+
+    def scenario(self, database: type[Node]) -> Scenario:
+        """Return the run with this class as ``db``."""
+        ops = tuple(
+            Op("transfer", source, (target, amount), "db", at)
+            for at, (source, target, amount) in zip(self.transfers, cycle(TRANSFERS))
+        )
+        audits = tuple(Op("audit", "log", to="db", at=at) for at in self.audits)
+        db = database(
+            checkpoint_every=self.checkpoint_every,
+            first_redo_point=self.first_redo_point,
+            recovery_delay=self.recovery_delay,
+        )
+        nodes = {
+            "c1": OpenLoop(operations=ops, timeout=500.0),
+            "db": db,
+            "auditor": Client(operations=(*self.probes, *audits), timeout=20.0),
+        }
+        end = max(self.audits) + 25
+        return Scenario(self.name, nodes, end, Network(HOP), tuple(self.faults), (), FSYNC)
+
+
+def _step(id: str, cls: str, properties: Sequence[Property], *runs: Run) -> Check:
+    def cases(classes: Classes, _seeds: Sequence[int]) -> Iterator[Case]:
+        for run in runs:
+            yield Case(run.name, run.scenario(classes[cls]), run.seed, run.advice)
+
+    return Check(f"step {id}: {runs[0].name}", 0, tuple(properties), cases, (cls,), step=id)
+
+
+def crash(at: float) -> tuple[Fault, ...]:
+    """Return a crash of the process, and its restart 10 ms later."""
+    return Crash("db", at=at), Restart("db", at=at + 10)
+
+
+def outage(at: float, torn: bool = False) -> tuple[Fault, ...]:
+    """Return a power loss, and the restart 10 ms later."""
+    return PowerLoss("db", at=at, torn=torn), Restart("db", at=at + 10)
+
+
+def _seeded(run: Run, *seeds: int) -> list[Run]:
+    return [replace(run, seed=seed) for seed in seeds]
+
+
+def _after_lsn_40(run: Run) -> Run:
+    return replace(run, name=f"{run.name}, with the redo point at LSN 40", first_redo_point=40)
+
+
+_, _survive, _balance, _prefix, _answers, _synced, _ahead = RECOVERS
+SURVIVE, BALANCE, PREFIX, ANSWERS = map(own.without_hints, (_survive, _balance, _prefix, _answers))
+KEEPS = (no_surprises, SURVIVE, BALANCE, PREFIX, ANSWERS, own.numbers_consecutively)
+COMMITS = (*KEEPS, _synced, own.tracks_durable)
+RECORDS = (own.logs_every_transfer, own.numbers_consecutively, own.claims_nothing_unsynced)
+
+CALM = Run(
+    "no faults",
+    "Does `append` give each record the next LSN, keep it in `self.lsn`, and return the record?",
+    (20, 35, 50),
+    (100,),
+)
+KILLED = Run(
+    "the process is killed",
+    "Does `recover` apply every record once, and leave the LSN of the last one in `self.lsn`?",
+    (20, 35),
+    (106,),
+    crash(50),
+)
+KILLED_TWICE = replace(
+    KILLED,
+    name="the process is killed twice",
+    transfers=(20, 35, 85, 95),
+    audits=(166,),
+    faults=(*crash(50), *crash(110)),
+)
+POWER_FAILS = Run(
+    "the power fails",
+    "Does `when_durable` sync the log, and then call `done` exactly once?",
+    (20, 35, 85),
+    (106,),
+    outage(50),
+)
+RUSH = Run(
+    "eight transfers in 9 ms",
+    "When a sync ends, does every record that it covered get its reply, and do the others get a "
+    "sync of their own?",
+    [20 + 1.2 * n for n in range(8)],
+    (80,),
+)
+LATECOMER = replace(RUSH, name="a transfer arrives during a sync", transfers=(20, 23, 45))
+
+_FAILS = (DiskFailure("db", at=33, file="wal"), Restart("db", at=50))
+SYNC_FAILS = Run(
+    "a sync fails, and later the power",
+    "After a failed sync, does db stop before it acknowledges anything, and does it write the "
+    "log again and sync it when it restarts?",
+    (20, 35),
+    (136,),
+    (*_FAILS, *outage(80)),
+)
+ONLY_CACHED = Run(
+    "a sync fails, db restarts, and later the power fails",
+    "The restarted db read record 2 from the page cache. What puts that record on the disk?",
+    (20, 35, 105),
+    (96, 176),
+    (*_FAILS, *outage(120)),
+)
+
+BIT_FLIPS = Run(
+    "a bit of record 2 flips",
+    "Before it changes the log, does db ask every intact record whether `durable` had reached the "
+    "LSN of the damaged one?",
+    (20, 35, 50),
+    (126,),
+    (BitRot("db", "wal 1", at=62, record=1, byte=AMOUNT), *crash(70)),
+)
+PROBED = Run(
+    "the auditor flips bits in sealed records",
+    "Does `unseal` return exactly the body that `seal` was given?",
+    (),
+    (50,),
+    probes=[
+        Op("unseal", str(index), BODY, "db", 20 + 2 * n)
+        for n, index in enumerate(("", 0, 3, 4, 26, 400, -5, -1))
+    ],
+)
+TORN = Run(
+    "the power fails while three records are being synced",
+    "Does recovery replay exactly the records before the first damaged one, and remove the rest?",
+    (20, 35, 36, 37),
+    (94,),
+    outage(38, torn=True),
+    seed=6,
+)
+TORN_TWICE = replace(
+    TORN,
+    name="a record is torn, more transfers arrive, and the power fails again",
+    transfers=(20, 35, 36, 37, 100, 110),
+    audits=(94, 186),
+    faults=(*TORN.faults, *outage(130)),
+)
+TORN_TAILS = (*_seeded(TORN_TWICE, *range(1, 7)), *_seeded(_after_lsn_40(TORN_TWICE), 1, 3, 6))
+NOT_CORRUPT = "Had the damaged record been synced? Which LSN does it have, if the log starts after "
+NOT_CORRUPT += "`self.redo_point`?"
+
+CHECKPOINT = Run(
+    "a checkpoint at 60 ms, and then the power fails",
+    "Are the log, then the pages, and then `root` durable before the old segment is emptied, and "
+    "does `root` name the segment that new records go to?",
+    (20, 35, 85),
+    (156,),
+    outage(100),
+    checkpoint_every=60.0,
+)
+_BUSY = replace(CHECKPOINT, transfers=(20, 35, 58, 59), recovery_delay=0.0)
+INTERRUPTED = [
+    replace(run, name=f"the power fails {ms} ms into a checkpoint", faults=outage(60 + ms))
+    for ms in (2, 7, 12, 17, 22)
+    for run in (_BUSY, replace(_BUSY, transfers=(20, 35)))
+]
+FAILING = [
+    replace(
+        _BUSY,
+        name=f"a sync of {what} fails in a checkpoint",
+        advice="Does a `DiskError` in a checkpoint stop db before it deletes any log?",
+        transfers=(20, 35, 105),
+        audits=(171,),
+        faults=(DiskFailure("db", at=59, file=file), Restart("db", at=85), *outage(115)),
+    )
+    for file, what in (("page", "the pages"), ("root", "root"))
+]
+TORN_PAGE = Run(
+    "the power fails while the second checkpoint writes pages",
+    "Does the first record that changes a page after a checkpoint have an image of it, and does "
+    "`apply` restore the image before it applies the transfer?",
+    (20, 100),
+    (203,),
+    outage(147, torn=True),
+    seed=6,
+    checkpoint_every=70.0,
+)
+FIRST_PAGES = replace(
+    TORN_PAGE,
+    name="the power fails while the first checkpoint writes pages",
+    transfers=(20, 30, 40),
+    audits=(133,),
+    faults=outage(77, torn=True),
+)
+
+CHECKS = (
+    _step("append", "LoggingDatabase", (no_surprises, *RECORDS, *KEEPS[1:]), CALM),
+    _step("redo", "RedoDatabase", KEEPS, KILLED, KILLED_TWICE, _after_lsn_40(KILLED_TWICE)),
+    _step(
+        "sync", "SyncingDatabase", COMMITS, POWER_FAILS, replace(CALM, advice=POWER_FAILS.advice)
+    ),
+    _step(
+        "group",
+        "GroupCommitDatabase",
+        (no_surprises, _synced, own.without_hints(shares_syncs), own.tracks_durable, *RECORDS),
+        RUSH,
+        LATECOMER,
+    ),
+    _step(
+        "panic",
+        "PanickingDatabase",
+        (no_surprises, own.numbers_consecutively, *COMMITS[1:]),
+        SYNC_FAILS,
+        ONLY_CACHED,
+        replace(CALM, advice="Does a successful sync still reach your code from step 4?"),
+    ),
+    _step(
+        "checksum",
+        "ChecksumDatabase",
+        (no_surprises, own.applies_only_intact_records, own.detects_damage),
+        BIT_FLIPS,
+        PROBED,
+    ),
+    _step(
+        "tail",
+        "PrefixDatabase",
+        KEEPS,
+        TORN,
+        *TORN_TAILS,
+        replace(KILLED_TWICE, advice=TORN.advice),
+    ),
+    _step(
+        "corruption",
+        "StrictDatabase",
+        KEEPS,
+        BIT_FLIPS,
+        _after_lsn_40(BIT_FLIPS),
+        replace(
+            BIT_FLIPS,
+            name="a bit of record 2 flips, and db is restarted twice",
+            audits=(156,),
+            faults=(*BIT_FLIPS.faults, Restart("db", at=110)),
+        ),
+        replace(
+            BIT_FLIPS,
+            name="a bit flips in a record whose successor shared its sync",
+            transfers=(20, 22, 23, 50),
+        ),
+        *(replace(run, advice=NOT_CORRUPT) for run in (KILLED_TWICE, *TORN_TAILS)),
+    ),
+    _step(
+        "redo-point",
+        "CheckpointDatabase",
+        (no_surprises, own.shortens_the_log, ANSWERS),
+        replace(CHECKPOINT, name="a checkpoint", transfers=(20, 35), audits=(90,), faults=()),
+    ),
+    _step("redo-point", "CheckpointDatabase", RECOVERS, CHECKPOINT, *INTERRUPTED, *FAILING),
+    _step(
+        "images",
+        "Database",
+        (no_surprises, BALANCE, SURVIVE, PREFIX, ANSWERS),
+        TORN_PAGE,
+        *_seeded(TORN_PAGE, *range(10, 16)),
+        *_seeded(FIRST_PAGES, 1, 2, 3),
+    ),
+)

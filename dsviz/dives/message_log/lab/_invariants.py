@@ -1,0 +1,78 @@
+"""The invariants of replication in capstone A, checked on the messages alone."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import Any
+
+from dsviz.check.verdict import Verdict
+from dsviz.dives.lab_messages import steps
+from dsviz.dives.message_log.lab._cluster import MIN
+from dsviz.trace import Trace
+
+ACKNOWLEDGED = "only safe records are acknowledged"
+SHOWN = "only safe records are read"
+FENCED = "a fetch from another epoch is ignored"
+
+
+def reveals_only_what_is_safe(trace: Trace, reads: bool = True) -> Verdict:
+    """Check that each record that is acknowledged or read has reached all brokers that were in
+    sync in its own epoch or a later one. Without `reads`, only acknowledgments are checked."""
+    in_sync: dict[int, set[str]] = {}  # by epoch
+    holders: dict[Any, dict[int, set[str]]] = defaultdict(dict)  # by value and the record's epoch
+    writes: dict[int, Any] = {}
+    safe: set[Any] = set()
+
+    def is_safe(value: Any) -> bool:
+        copies = holders[value].items()
+        return any(e >= own and isr <= have for own, have in copies for e, isr in in_sync.items())
+
+    for sent, time, cause, msg in steps(trace, "role", "produce", "records", "ok"):
+        if msg.kind == "role" and sent and len(msg.isr) >= MIN:
+            in_sync[msg.epoch] = set(msg.isr)
+        elif msg.kind == "produce" and sent:
+            writes[msg.id] = msg.value
+        elif msg.kind == "records" and not sent:
+            for record in msg.body.get("records", ()):
+                holders[record[4]].setdefault(record[1], set()).update((msg.src, msg.dst))
+        elif msg.kind == "ok" and sent and (reads or msg.re in writes):
+            acknowledges = msg.re in writes
+            for value in [writes[msg.re]] if acknowledges else msg.body.get("value") or ():
+                if value not in safe and not is_safe(value):
+                    did = f"acknowledged {value}" if acknowledges else f"showed {value} to a reader"
+                    said = f"{msg.src} {did} at {time:,.0f} ms, before it had reached every "
+                    said += f"broker in an ISR of at least {MIN}"
+                    name = ACKNOWLEDGED if acknowledges else SHOWN
+                    label = name.replace("safe", "committed")
+                    return Verdict(name, "violated", said, time, (cause,), label=label)
+                safe.add(value)
+    return Verdict(
+        ACKNOWLEDGED,
+        "ok",
+        "Every record that a client heard of was committed.",
+        label="only committed records are acknowledged",
+    )
+
+
+def ignores_other_epochs(trace: Trace) -> Verdict:
+    """Check that a broker answers a `fetch` only from the epoch that it is in."""
+    sends = [step for step in steps(trace, "heartbeat", "records") if step.sent]
+    lives = {step.cause: step.msg.incarnation for step in sends if step.msg.kind == "heartbeat"}
+    answered = {step.cause for step in sends if step.msg.kind == "records"}
+    life: dict[str, int | None] = {}
+    epoch: dict[str, int] = {}
+    for time, seq, what, node, peer, msg, _, _ in trace.rows:
+        if what == "start":
+            life[node], epoch[node] = lives.get(seq), 0
+        elif what == "deliver" and msg.kind == "role" and msg.incarnations[node] == life[node]:
+            epoch[node] = max(epoch[node], msg.epoch)
+        elif (
+            what == "deliver"
+            and msg.kind == "fetch"
+            and seq in answered
+            and msg.epoch != epoch[node]
+        ):
+            said = f"{node} answered {peer}'s “fetch” from epoch {msg.epoch} at {time:,.0f} "
+            said += f"ms, although it was in epoch {epoch[node]}"
+            return Verdict(FENCED, "violated", said, time, (seq,))
+    return Verdict(FENCED, "ok", "Every fetch was answered in its own epoch.")

@@ -1,0 +1,276 @@
+"""The check of each step of capstone A. Its first situation is the fault that motivates it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from dsviz.dives.message_log.lab import _invariants as invariants
+from dsviz.dives.message_log.lab._cluster import BROKERS, few_records
+from dsviz.dives.message_log.lab._properties import (
+    JUDGED,
+    goes_on,
+    in_order,
+    nothing_is_lost,
+    readers_agree,
+)
+from dsviz.dives.message_log.lab._situations import (
+    FOLLOWING,
+    LEADING,
+    REELECTED,
+    RUNS,
+    STALE,
+    STARTING,
+    TRUNCATED,
+)
+from dsviz.dives.message_log.lab._step_properties import (
+    all_are_acknowledged,
+    fetches_after_records,
+    offsets_are_right,
+    only_b1_handles_requests,
+    records_are_complete,
+    replies_once,
+)
+from dsviz.grading.kit import (
+    Situation,
+    promises,
+    step,
+)
+from dsviz.grading.lab import Check, Classes, Property
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Delay, Fault, Partition, PowerLoss, Restart
+from dsviz.sim.scenario import Scenario
+
+
+def _small(name: str, advice: str, duration: float, *faults: Fault, **times: Any) -> Situation:
+    """Return a situation whose logs fit into the picture. See `few_records` for the `times`."""
+
+    def cluster(classes: Classes, seed: int, over: float) -> Scenario:
+        return few_records(classes, duration, **times)
+
+    return Situation(name, advice, lambda at: faults, setting=replace(RUNS, cluster=cluster))
+
+
+def _step(id: str, cls: str, properties: tuple[Property, ...], *chosen: Situation) -> Check:
+    setting = replace(RUNS, promises=(no_errors, *properties))
+    return step(id, setting, {"KafkaBroker": cls}, *chosen)
+
+
+def _cut_off_followers(at: float, duration: float) -> list[Fault]:
+    return [Cut("b1", follower, at, duration) for follower in BROKERS[1:]]
+
+
+STORING = (promises.no_record_twice, in_order, nothing_is_lost)
+APPENDING = (*STORING, offsets_are_right, all_are_acknowledged)
+COMMITTING = (
+    partial(invariants.reveals_only_what_is_safe, reads=False),
+    replies_once,
+    *STORING,
+    goes_on,
+)
+READING = (invariants.reveals_only_what_is_safe, *STORING, goes_on)
+COPYING = (readers_agree, *STORING, invariants.reveals_only_what_is_safe, goes_on)
+
+THREE_RECORDS = _small(
+    "no faults",
+    "Does only the leader append? Does the record get the next offset, which append returns and "
+    "on_produce acknowledges?",
+    200,
+    p1=(50, 125),
+    p2=(85,),
+)
+_RETRY = (
+    "Is a record known by its producer and its sequence number, and does a retry get the offset "
+    "of the first copy?"
+)
+LOST_ACK = _small(
+    "an acknowledgment is lost", _RETRY, 200, Cut("b1", "p1", 45, 20), p1=(50, 125), p2=(65,)
+)
+_ORDER = (
+    "Does a request get through exactly if it is the producer's first record, or its predecessor "
+    "is in the log?"
+)
+LOST_REQUESTS = (
+    _small("a request is lost", _ORDER, 160, Cut("p1", "b1", 45, 15), p1=(50, 65)),
+    _small(
+        "a later request is lost",
+        _ORDER,
+        200,
+        Cut("p1", "b1", 45, 15),
+        p1=(10, 50, 65),
+        p2=(15, 25, 125),
+    ),
+    _small("an older record is retried", _ORDER, 160, Cut("b1", "p1", 45, 15), p1=(10, 50, 65)),
+)
+_STATE = (
+    "Does the new leader know the producer, the sequence number and the offset of every record in"
+    " its log?"
+)
+FAILOVERS = (
+    _small(
+        "an acknowledgment is lost, and the leader crashes",
+        _STATE,
+        260,
+        Cut("b1", "p1", 45, 25),
+        Crash("b1", 70),
+        p1=(50,),
+        p2=(20,),
+    ),
+    _small(
+        "the leader crashes between two records",
+        _STATE,
+        300,
+        Crash("b1", 70),
+        p1=(20, 50, 205),
+        p2=(25, 210),
+    ),
+)
+_COMMIT = (
+    "Is each waiting request answered once, as soon as every broker in a large enough ISR has its"
+    " record?"
+)
+UNREPLICATED = (
+    _small(
+        "the leader crashes before its followers have the record",
+        _COMMIT,
+        260,
+        *_cut_off_followers(40, 30),
+        Crash("b1", 70),
+        p1=(50,),
+    ),
+    replace(THREE_RECORDS, advice=_COMMIT),
+    _small("one follower is behind", _COMMIT, 200, Cut("b1", "b3", 40, 50), p1=(50,)),
+    _small("the ISR shrinks to the leader", _COMMIT, 420, *_cut_off_followers(40, 200), p1=(50,)),
+)
+_READ = "Does every broker reply with the values of exactly the records below its high watermark?"
+EARLY_READ = _small(
+    "a consumer reads, and the leader crashes",
+    _READ,
+    300,
+    *_cut_off_followers(80, 30),
+    Crash("b1", 110),
+    p1=(50, 85),
+    reads=(100,),
+)
+_DEPOSED = (Partition(("b1",), ("b2", "b3", "ctl"), 80, 140), Cut("p1", "b2", 80, 230))
+LONGER_LOG = _small(
+    "the old leader returns with a longer log",
+    "Does the follower truncate at the response's offset, then store its records, take over its "
+    "high watermark, and fetch again only if there were any?",
+    400,
+    *_DEPOSED,
+    p1=(50, 85),
+    p2=(265,),
+    reads=(305,),
+)
+OTHER_RECORD = _small(
+    "the old leader returns with a log of the same length",
+    "Which is the newest epoch that both logs have, and in which of them does it end first?",
+    400,
+    *_DEPOSED,
+    p1=(50, 85),
+    p2=(185,),
+    reads=(305,),
+)
+LATE_RESPONSE = _small(
+    "a fetch response is delayed, and the leader crashes",
+    "Does the follower use the response to its latest fetch, and no other?",
+    280,
+    Delay(50, "b1", "b2", 70, 15),
+    Crash("b1", 115),
+    p1=(50, 85),
+)
+EMPTY_LEADER = _small(
+    "the leader loses power, and restarts at once",
+    "Does a broker answer the fetches of its own epoch, and no others?",
+    240,
+    PowerLoss("b1", 80),
+    Restart("b1", 85),
+    Delay(20, "b1", "ctl", 85, 20),
+    p1=(50,),
+)
+OLD_REQUEST = _small(
+    "the old leader leads again",
+    "Does a new epoch drop the waiting requests, rebuild the producer state, and leave the log "
+    "alone?",
+    580,
+    _DEPOSED[0],
+    Cut("p1", "b2", 80, 230),
+    Cut("p1", "b1", 90, 380),
+    Crash("b2", 300),
+    p1=(50, 85),
+    p2=(185,),
+)
+STALE_WATERMARK = _small(
+    "a follower that missed a commit is elected",
+    OLD_REQUEST.advice,
+    300,
+    Cut("b1", "b2", 66, 20),
+    Crash("b3", 70),
+    Restart("b3", 75),
+    Crash("b1", 85),
+    p1=(50,),
+)
+ALL_CRASH = _small(
+    "all brokers crash",
+    "Is every record of the file in the log again, and still in the file exactly once?",
+    260,
+    *(Crash(broker, 110) for broker in BROKERS),
+    *(Restart(broker, 130) for broker in BROKERS),
+    p1=(50, 85),
+)
+TWO_RESTARTS = _small(
+    "all brokers crash twice",
+    ALL_CRASH.advice,
+    380,
+    *(Crash(broker, at) for at in (110, 230) for broker in BROKERS),
+    *(Restart(broker, at) for at in (130, 250) for broker in BROKERS),
+    p1=(50, 85),
+)
+TORN = _small(
+    "a follower loses power",
+    "Does the broker keep exactly the records before the first gap, both in memory and in the "
+    "file?",
+    300,
+    PowerLoss("b3", 170, torn=True),
+    Restart("b3", 175),
+    p1=(50, 105, 115, 125, 135, 145),
+)
+
+CHECKS = (
+    _step(
+        "append",
+        "Appender",
+        (only_b1_handles_requests, records_are_complete, *APPENDING),
+        THREE_RECORDS,
+    ),
+    _step("deduplicate", "Deduplicator", APPENDING, LOST_ACK),
+    _step("order", "OrderedLeader", APPENDING, *LOST_REQUESTS),
+    _step("producer-state", "IdempotentLeader", APPENDING, *FAILOVERS),
+    _step("commit", "CommittingLeader", (*COMMITTING, all_are_acknowledged), *UNREPLICATED),
+    _step("commit", "CommittingLeader", COMMITTING, *LEADING),
+    _step("read", "ReadableBroker", READING, EARLY_READ, replace(THREE_RECORDS, advice=_READ)),
+    _step(
+        "truncate",
+        "TruncatingFollower",
+        (*COPYING, all_are_acknowledged, fetches_after_records),
+        LONGER_LOG,
+    ),
+    _step(
+        "epochs",
+        "EpochBroker",
+        COPYING,
+        OTHER_RECORD,
+        replace(THREE_RECORDS, advice=OTHER_RECORD.advice),
+        FOLLOWING[0],
+        *FOLLOWING[3:],
+    ),
+    _step("late-response", "CarefulFollower", (*COPYING, all_are_acknowledged), LATE_RESPONSE),
+    _step("fence", "FencedBroker", JUDGED[1:], EMPTY_LEADER, STALE),
+    _step(
+        "waiting", "ReelectedLeader", JUDGED[1:], OLD_REQUEST, STALE_WATERMARK, REELECTED, TRUNCATED
+    ),
+    _step("reload", "ReloadingBroker", JUDGED[1:], ALL_CRASH, TWO_RESTARTS),
+    _step("gap", "KafkaBroker", JUDGED[1:], TORN, *STARTING),
+)

@@ -1,0 +1,80 @@
+"""Hints for the capstone's violations. They state only what the failing run itself shows."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from dsviz.check.verdict import Verdict
+from dsviz.grading.lab import Hint
+from dsviz.old_names import moved_from
+from dsviz.trace import Trace
+
+__getattr__ = moved_from(__name__)
+
+
+def _nothing(trace: Trace, verdict: Verdict) -> str:
+    """The verdict says it all."""
+    return ""
+
+
+def _who_appended(trace: Trace, verdict: Verdict) -> str:
+    """Name the desk whose event it was: the last one that the store has added by then."""
+    added = next(row for row in trace.select("log", "store") if _said(row, verdict))
+    append = trace.event(added.cause)
+    return f"{append.peer} sent that “append” at {append.info:,.0f} ms"
+
+
+def _said(row: Any, verdict: Verdict) -> bool:
+    what, order, _ = row.data.split()
+    what = "held" if what == "reserved" else what  # as in `hall`
+    return verdict.sentence.startswith(f"{order} was {what} at {row.time:,.0f} ms")
+
+
+def _mailed_again(trace: Trace, verdict: Verdict) -> str | None:
+    """Say that the mailer restarted with nothing on its disk; None if that did not happen."""
+    starts = trace.select("start", "mailer")
+    if len(starts) < 2 or verdict.check != "one mail for each order":
+        return None
+    began = starts[-1].time
+    wrote, synced = (trace.select(what, "mailer", until=began) for what in ("write", "synced"))
+    if synced:
+        return None
+    unsynced = ": what it had written was not synced" if wrote else ""
+    return f"mailer started at {began:,.0f} ms, and found nothing on its disk{unsynced}"
+
+
+def _hint(words: str, advice: str, facts: Callable[[Trace, Verdict], str | None]) -> Hint:
+    return Hint(words, advice, lambda run, v: facts(run, v) if words in v.sentence else None)
+
+
+HINTS = (
+    _hint("seats were free", "Which events take a seat, and which one makes it free?", _nothing),
+    _hint("lower number", "Which seats are free by then, and which of them is next?", _nothing),
+    _hint(
+        "already had its answer",
+        "The same order is retried. Should it get a new answer, whatever happened since?",
+        _who_appended,
+    ),
+    _hint(
+        "although it was",
+        "What was the order's newest event? Did the service know it, and does it allow this one?",
+        _who_appended,
+    ),
+    _hint("was told", "Which event decides an order's answer, for every retry of it?", _nothing),
+    _hint(" and at ", "How does the provider tell a retry from a new charge?", _nothing),
+    _hint("that it was paid", "Does a hold still expire once the order is paid?", _nothing),
+    _hint(
+        "and got its money back",
+        "Which event tells the saga that an order can no longer be confirmed?",
+        _nothing,
+    ),
+    _hint("when it had", "Which seat does this buyer have in the end, if any?", _nothing),
+    _hint("never had a seat", "Which orders get an email, according to rule 5?", _nothing),
+    _hint(
+        "and again at",
+        "The email service remembers only 8 orders. How does the mailer know which "
+        "emails are done, even after a restart?",
+        _mailed_again,
+    ),
+)

@@ -1,0 +1,35 @@
+"""The capstone of deep dive B: replication and failover in a database of three servers."""
+
+from __future__ import annotations
+
+from dsviz.dives.replicated_database.lab._demo import BENCHMARK, DEMO
+from dsviz.dives.replicated_database.lab._hints import HINTS
+from dsviz.dives.replicated_database.lab._properties import RULES
+from dsviz.dives.replicated_database.lab._situations import FRESH, HIDDEN, SAFE
+from dsviz.dives.replicated_database.lab._steps import CHECKS
+from dsviz.dives.replicated_database.lab._version1 import VERSION1
+from dsviz.grading.kit import number, stepwise_lab
+from dsviz.old_names import moved_from
+
+__getattr__ = moved_from(__name__)
+
+LAB = stepwise_lab(
+    "B-replicated-database",
+    "A database that survives the night",
+    (*CHECKS, SAFE, FRESH, HIDDEN),
+    DEMO,
+    BENCHMARK,
+    VERSION1,
+    numbers=(
+        number("payments lost", 1000, 1, "how many payments are committed in 2 seconds?"),
+        number(
+            "hours until the disk is full",
+            55.6,
+            0.6,
+            "how long does it take to write 100,000 MB at 0.5 MB/s?",
+        ),
+    ),
+    visible_seeds=(1, 2, 3),
+    hints=HINTS,
+    rules=RULES,
+)

@@ -1,0 +1,250 @@
+"""The faults of lab B, and its graded checks."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.dives.replicated_database import runs
+from dsviz.dives.replicated_database.lab import _invariants as invariants
+from dsviz.dives.replicated_database.lab._cluster import MONITORS, SERVERS, cluster
+from dsviz.dives.replicated_database.lab._properties import ANSWERED, JUDGED
+from dsviz.grading.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import (
+    Attack,
+    Setting,
+    Situation,
+    hidden,
+    situations,
+)
+from dsviz.grading.kit.game_day import game_day
+from dsviz.sim.faults import Crash, Cut, Delay, Fault, Partition, Pause, PowerLoss, Restart
+
+
+def alone(at: float, duration: float) -> list[Fault]:
+    """Cut the primary a off from all but the cash machine, which knows no other server."""
+    return [
+        Partition(("a",), ("b", "c", *MONITORS), at, duration),
+        Cut("app", "a", at, duration),
+    ]
+
+
+def with_a_reader(at: float, monitors: tuple[str, ...] = MONITORS) -> list[Fault]:
+    """Leave the old primary only a reader; these monitors can't reach it either.
+
+    Writers are cut off from it a little earlier: a read waits for what is on its way.
+    """
+    quiet = [Cut(writer, "a", at - 25, 325) for writer in ("app", "atm")]
+    return [*quiet, Partition(("a", "reader"), ("b", "c", "app", "atm", *monitors), at, 300)]
+
+
+RUNS = Setting(partial(cluster, "Database"), JUDGED, ("Database",))
+STORES = Setting(partial(cluster, "Database"), JUDGED[:-1], ("Database",))
+
+CALM = Situation("no faults", "Which servers have a write when you acknowledge it?")
+COPIES = (
+    CALM,
+    Situation(
+        "a standby is cut off for a while",
+        "The read carries the LSN of the client's last write. Has this standby reached it?",
+        lambda at: [Cut("a", "c", at, 120)],
+    ),
+    Situation(
+        "a wal message is delayed",
+        "This message was correct when it was sent. Has the WAL grown since then?",
+        lambda at: [Delay(70, "a", "b", at, 30), Cut("a", "b", at + 30, 60)],
+    ),
+)
+KEPT = (
+    Situation(
+        "acknowledgments are lost",
+        "The client retries. How does the primary recognize a write that is already in its WAL?",
+        lambda at: [Cut(server, "app", at, 100) for server in SERVERS],
+    ),
+    Situation(
+        "the primary is cut off, and then crashes",
+        "Would a write survive if the primary crashed just as it acknowledged it?",
+        lambda at: [Cut("a", "b", at, 60), Cut("a", "c", at, 60), Crash("a", at + 60)],
+    ),
+    Situation(
+        "a standby that is behind is the first candidate",
+        "Each write is on two of three servers. How many WALs must a candidate compare?",
+        lambda at: [Cut("a", "b", at, 90), Crash("a", at + 90)],
+    ),
+    Situation(
+        "a standby loses power, and the primary crashes",
+        "The standby had confirmed a write. Was that write on its disk?",
+        lambda at: [
+            Cut("a", "c", at, 100),
+            Crash("a", at + 70),
+            PowerLoss("b", at + 70),
+            Restart("b", at + 72),
+        ],
+    ),
+    Situation(
+        "a wal message is delayed, and the primary crashes",
+        "This message was correct when it was sent. Has the WAL grown since then?",
+        lambda at, later: [
+            Cut("a", "c", at, 100),
+            Delay(60, "a", "b", at + later, 10),
+            Crash("a", at + later + 58),
+        ],
+        after=(0, 10),
+    ),
+    Situation(
+        "an isolated primary has appended writes",
+        "One WAL is longer, and one is from a newer epoch. Which has the acknowledged writes?",
+        lambda at: [*alone(at, 250), Crash("b", at + 250)],
+    ),
+    Situation(
+        "an old primary returns as the only standby",
+        "It has as many records as the new primary. Are they the same ones?",
+        lambda at: [*alone(at, 250), Cut("b", "c", at + 250, 80), Crash("b", at + 330)],
+    ),
+    Situation(
+        "the primary restarts, and its only standby is behind",
+        "This server appended to its WAL as the primary. Which WAL epoch does it report?",
+        lambda at: [
+            Cut("a", "c", at, 90),
+            Crash("a", at + 90),
+            Crash("b", at + 90),
+            Restart("a", at + 100),
+        ],
+    ),
+    Situation(
+        "two candidates use the same epoch",
+        "Each candidate needs only one reply to become the primary. May both get one?",
+        lambda at: [
+            Partition(("a",), ("b",), 0, at + 50),
+            Delay(40, "c", "a", 0, 40),
+            Crash("b", at),
+        ],
+    ),
+    Situation(
+        "the old primary resumes during an election",
+        "You have voted for a candidate. May you still accept the old primary's records?",
+        lambda at, later: [
+            Pause("a", at, later),
+            Cut("b", "a", at, 300),
+            Delay(40, "c", "b", at + 100, 100),
+            *(Cut(monitor, "c", at, 300) for monitor in MONITORS),  # only b is a candidate
+        ],
+        after=(135, 145, 155),
+    ),
+)
+READS = (
+    Situation(
+        "the primary pauses",
+        "It resumes, and still believes that it is the primary. Is its lease still valid?",
+        lambda at, later: [Pause("a", at, later)],
+        after=(110, 140, 200),
+    ),
+    Situation(
+        "the primary is isolated with a reader",
+        "It cannot learn that it was replaced. How can it tell that its lease has expired?",
+        with_a_reader,
+    ),
+    Situation(
+        "one monitor still reaches the old primary",
+        "The other two monitors support a new primary. How many monitors does a lease need?",
+        lambda at: with_a_reader(at, ("m2", "m3")),
+    ),
+    Situation(
+        "the monitors' replies are delayed",
+        "Does your lease start when you sent the heartbeat, or when the reply arrived?",
+        lambda at: [
+            *(Delay(150, monitor, "a", at - 40, 40) for monitor in MONITORS),
+            *(Cut("a", monitor, at, 300) for monitor in MONITORS),
+            *with_a_reader(at, ()),
+        ],
+    ),
+    Situation(
+        "a new primary's standby is slow to reply",
+        "The old primary committed more than you know of. When may you answer a read?",
+        lambda at, later: [Crash("a", at + later), Delay(40, "c", "b", at + 100, 200)],
+        after=(0, 5, 10, 15, 20),
+    ),
+)
+STALE = Situation(
+    "replies from an earlier epoch reach the reelected primary",
+    "WALs can be replaced between epochs. What does an old reply say about the current WAL?",
+    lambda at, later: [
+        *(Delay(later, follower, "a", at - 60, 60) for follower in SERVERS[1:]),
+        Crash("a", at),
+        Restart("a", at + 5),
+        *(Delay(30, follower, "a", at + 60, 160) for follower in SERVERS[1:]),
+    ],
+    after=(150, 180),
+)
+FORGETS = Situation(
+    "a new primary loses power before its first write",
+    "It adopted a WAL and became the primary. Did it save that WAL and its WAL epoch?",
+    lambda at: [
+        *(Partition((writer,), SERVERS, at, 380) for writer in ("app", "atm")),
+        Crash("a", at),
+        PowerLoss("b", at + 190),
+        Restart("a", at + 192),
+        Restart("b", at + 192),
+    ],
+)
+_LATE_PROMISE = Situation(
+    "a vote from an earlier election arrives late",
+    "Another primary has acknowledged writes since this reply was sent. Which epoch is it for?",
+    lambda at: [
+        Delay(at + 150, "b", "a", 0, 15),  # arrives when a is a candidate again
+        Partition(("a",), ("b", "c"), 15, at - 15),  # b is elected, and a misses its writes
+        Cut("c", "a", 0, at + 180),
+        Crash("b", at),
+    ],
+)
+FAILOVER = Situation(
+    "the primary crashes and restarts", "", lambda at: [Crash("a", at), Restart("a", at + 170)]
+)
+#: The adversary reads untranslated traces, so it also needs the names of version 1.
+_AIMED_AT = (*invariants.PROTOCOL, "append", "have", "how_far", "so_far")
+MOVES = (
+    Lose(_AIMED_AT),
+    Late(_AIMED_AT, (40, 150, 250)),
+    Repeat(_AIMED_AT),
+    Kill((2, 130), power=True),
+    Freeze((130,)),
+    Isolate((150,), among=(*SERVERS, *MONITORS)),
+)
+#: Competing candidates can outlast any deadline.
+AIMED = Attack(
+    Adversary(SERVERS, MOVES, 5, since=130, until=330, reach=60, waives=("goes on", ANSWERED)),
+    (FAILOVER,),
+)
+STORM = Schedule(
+    ("Crash", "PowerLoss", "Pause", "Partition", "Cut", "Delay", "Duplicate", "Reorder"),
+    count=(1, 3),
+    nodes=SERVERS,
+    since=0.3,
+    until=0.9,
+    longest=0.5,
+)
+
+DAY = game_day(runs.game_day().faults, SERVERS, faster=12)
+
+SAFE = situations(
+    STORES,
+    "what is reported stays",
+    3,
+    CALM,
+    *KEPT,
+    STALE,
+    FORGETS,
+    _LATE_PROMISE,
+    label="acknowledged writes survive",
+)
+FRESH = situations(RUNS, "reads are new", 2, *COPIES[1:], *READS, AIMED, label="reads are fresh")
+HIDDEN = hidden(
+    RUNS,
+    "mishaps of all kinds, hidden seeds",
+    3,
+    STORM,
+    SAFE,
+    FRESH,
+    last=DAY,
+    label="random faults, hidden seeds",
+)

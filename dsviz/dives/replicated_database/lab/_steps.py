@@ -1,0 +1,362 @@
+"""The check of each step of capstone B. Its first situation is the fault that motivates it.
+
+If a fails at 85 ms, the monitors report that at 180 ms, and b is the primary by 225 ms.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from dsviz.dives.replicated_database.lab._cluster import MONITORS, SERVERS, few_writes
+from dsviz.dives.replicated_database.lab._invariants import (
+    keeps_its_word,
+    reveals_only_what_is_safe,
+)
+from dsviz.dives.replicated_database.lab._properties import reads_are_new
+from dsviz.dives.replicated_database.lab._situations import _LATE_PROMISE, RUNS, STALE
+from dsviz.dives.replicated_database.lab._step_properties import (
+    all_are_answered,
+    keeps_what_it_announced,
+    lsns_are_right,
+    primaries_are_elected,
+    standbys_answer,
+    votes_are_true,
+    writes_are_prompt,
+)
+from dsviz.grading.kit import Situation, promises, step
+from dsviz.grading.lab import Check, Classes, Property
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Delay, Fault, Partition, PowerLoss, Restart
+from dsviz.sim.scenario import Scenario
+
+
+def _small(name: str, duration: float, *faults: Fault, **times: Any) -> Situation:
+    """Return a situation whose WALs fit into the picture. See `few_writes` for the `times`."""
+
+    def cluster(classes: Classes, seed: int, over: float) -> Scenario:
+        return few_writes(classes, duration, **times)
+
+    return Situation(name, "", lambda at: faults, setting=replace(RUNS, cluster=cluster))
+
+
+def _step(
+    id: str, cls: str, advice: str, properties: tuple[Property, ...], *chosen: Situation
+) -> Check:
+    """Return a step's check. `advice` has to fit every way of failing any of its situations."""
+    setting = replace(RUNS, promises=(no_errors, *properties))
+    return step(id, setting, {"Database": cls}, *(replace(one, advice=advice) for one in chosen))
+
+
+def _cut_off_standbys(at: float, duration: float) -> list[Fault]:
+    return [Cut("a", standby, at, duration) for standby in SERVERS[1:]]
+
+
+_SAVED_FIRST = promises.saves_before_sending(
+    "saved first",
+    "state is saved before it is announced",
+    ("ok", "wal", "flushed", "request_vote", "vote"),
+)
+_COMMITTED = partial(reveals_only_what_is_safe, reads=False)
+_SURVIVE = promises.acked_records_survive
+
+WRITING = (
+    promises.no_record_twice,
+    _SAVED_FIRST,
+    keeps_what_it_announced,
+    _SURVIVE,
+    lsns_are_right,
+    all_are_answered,
+)
+COPYING = (keeps_its_word, standbys_answer, *WRITING)
+COMMITTING = (_COMMITTED, *COPYING)
+ELECTING = (keeps_its_word, votes_are_true, *COPYING[1:], primaries_are_elected, _COMMITTED)
+#: A lost write comes first, because it shows best why the step is needed.
+SURVIVING = (_SURVIVE, *(one for one in ELECTING if one is not _SURVIVE))
+READING = (reveals_only_what_is_safe, reads_are_new, promises.what_was_read_stays, *WRITING)
+
+THREE_WRITES = _small("no faults", 170, app=(25, 65, 85))
+POWER_FAILS = _small(
+    "the primary loses power", 230, PowerLoss("a", 65), Restart("a", 70), app=(45,)
+)
+RETRIES = (
+    _small("an acknowledgment is lost", 170, Cut("a", "app", 45, 10), app=(45, 85)),
+    _small("an earlier write is retried", 170, Cut("a", "app", 25, 10), app=(25, 45)),
+    _small(
+        "the primary restarts before the retry",
+        290,
+        Cut("a", "app", 45, 25),
+        Crash("a", 65),
+        Restart("a", 70),
+        app=(45,),
+    ),
+)
+STANDBY_RESTARTS = _small(
+    "a standby loses power", 170, PowerLoss("b", 85), Restart("b", 86), app=(45,)
+)
+UNREPLICATED = (
+    _small("the standbys do not receive a write", 180, *_cut_off_standbys(40, 60), app=(45,)),
+    _small("one standby is down", 170, Crash("c", 25), app=(45, 85)),
+    _small(
+        "the standbys' replies are delayed",
+        180,
+        *(Delay(30, standby, "a", 40, 60) for standby in SERVERS[1:]),
+        app=(45, 65),
+    ),
+)
+PRIMARY_CRASHES = _small("the primary crashes", 340, Crash("a", 85), app=(45, 250))
+ELECTIONS = (
+    PRIMARY_CRASHES,
+    _small(
+        "a new primary loses power before its first write",
+        260,
+        PowerLoss("a", 25),
+        Restart("a", 30),
+        app=(185,),
+    ),
+    _small(
+        "all servers lose power during an election",
+        200,
+        *(Cut(voter, "a", 0, 20) for voter in SERVERS[1:]),
+        *(PowerLoss(server, 20) for server in SERVERS),
+        *(Restart(server, 25) for server in SERVERS),
+        app=(125,),
+    ),
+)
+BEHIND = tuple(
+    _small(f"the {who} is behind", 300, Cut("a", node, 65, 25), Crash("a", 87), app=(45, 75))
+    for who, node in (("candidate", "b"), ("voter", "c"))
+)
+LATE_WAL = _small(
+    "a wal message is delayed, and the primary crashes",
+    310,
+    Cut("a", "c", 62, 30),
+    Delay(30, "a", "b", 62, 16),
+    Crash("a", 89),
+    app=(45, 78),
+)
+LONGER_WAL = _small(
+    "the old primary returns with a longer WAL",
+    370,
+    *_cut_off_standbys(85, 30),
+    Crash("a", 105),
+    Restart("a", 290),
+    app=(45, 265),
+    atm=(88, 95),
+)
+OLD_PRIMARY = (
+    _small(
+        "the old primary reaches a standby",
+        360,
+        Partition("a", ("b", "app", "reader", *MONITORS), 85, 275),
+        Partition("a", "c", 85, 190),
+        app=(45, 250),
+        atm=(95,),
+    ),
+    _small(
+        "an old WAL arrives just after a vote",
+        340,
+        Delay(150, "a", "c", 62, 16),
+        Crash("a", 85),
+        Delay(25, "c", "b", 200, 20),
+        app=(45, 265),
+    ),
+)
+_RETURNS = (Partition("a", ("b", "c", "app", *MONITORS), 85, 190), Crash("b", 270))
+DIVERGED = (
+    _small("the candidate's WAL is longer but older", 480, *_RETURNS, app=(45, 250), atm=(95, 105)),
+    _small(
+        "the voter's WAL is longer but older",
+        530,
+        *_RETURNS,
+        *(Cut(monitor, "a", 275, 200) for monitor in MONITORS),
+        app=(45, 250),
+        atm=(95, 105),
+    ),
+)
+RIVALS = _small(
+    "two candidates use the same epoch",
+    220,
+    Partition("a", "b", 0, 110),
+    Delay(40, "c", "a", 0, 20),
+    app=(145,),
+)
+LATE_VOTE = _small(
+    "a vote from an earlier election arrives late",
+    390,
+    Delay(310, "c", "a", 0, 14),
+    Partition("a", ("b", "c", *MONITORS), 85, 175),
+    app=(45, 285),
+)
+_ONLY_C = Partition("app", ("a", "b"), 90, 150)
+OWN_READS = (
+    _small("a standby lags", 240, Cut("a", "c", 65, 60), _ONLY_C, app=(45, 75), own=(95,)),
+    _small(
+        "a standby has a record, but does not know that it is committed",
+        240,
+        Cut("a", "c", 84, 40),
+        _ONLY_C,
+        app=(45, 75),
+        own=(95,),
+    ),
+    _small(
+        "a standby has an uncommitted record",
+        240,
+        *(Cut(standby, "a", 65, 60) for standby in SERVERS[1:]),
+        _ONLY_C,
+        app=(45,),
+        atm=(75,),
+        own=(95,),
+    ),
+)
+LATEST_READS = (
+    _small(
+        "a write reaches no standby, and the primary crashes",
+        350,
+        *_cut_off_standbys(65, 40),
+        Crash("a", 105),
+        app=(45,),
+        atm=(75,),
+        reads=(85,),
+    ),
+    _small(
+        "a new primary does not know what is committed",
+        340,
+        Crash("a", 87),
+        Delay(20, "c", "b", 200, 80),
+        app=(45, 75),
+        reads=(245, 255),
+    ),
+)
+
+
+def _deposed(name: str, monitors: tuple[str, ...], *faults: Fault) -> Situation:
+    """Return a situation in which a is left with the reader, and loses these monitors."""
+    cut = Partition(("a", "reader"), ("b", "c", "app", *monitors), 85, 215)
+    return _small(name, 420, cut, *faults, app=(45, 225), reads=(245, 275))
+
+
+LEASES = (
+    _deposed("the primary is cut off with a reader", MONITORS),
+    _deposed("one monitor still reaches the old primary", MONITORS[1:]),
+    _deposed(
+        "the monitors' replies are delayed",
+        (),
+        *(Delay(150, monitor, "a", 62, 20) for monitor in MONITORS),
+        *(Cut("a", monitor, 85, 215) for monitor in MONITORS),
+    ),
+    _small("one monitor is down", 290, Crash("m1", 25), app=(45, 205)),
+)
+
+_COMMIT = "Does a write wait until a standby has confirmed its LSN, and no longer than that?"
+_CURRENT = "Do both handlers pass on the replies from the current epoch, and no others?"
+
+CHECKS = (
+    _step(
+        "write",
+        "Primary",
+        "Is the value appended and then saved, and is the write acknowledged with its LSN?",
+        WRITING,
+        THREE_WRITES,
+        POWER_FAILS,
+    ),
+    _step(
+        "retry",
+        "Deduplicator",
+        "Is a value appended only if it is not in the WAL, and is its LSN returned either way?",
+        WRITING,
+        *RETRIES,
+    ),
+    _step(
+        "standby",
+        "Standby",
+        "Does a standby store and save both the records and their epoch, and then confirm them?",
+        COPYING,
+        THREE_WRITES,
+        STANDBY_RESTARTS,
+    ),
+    _step("commit", "SyncPrimary", _COMMIT, COMMITTING, *UNREPLICATED),
+    _step("commit", "SyncPrimary", _COMMIT, (*COMMITTING, writes_are_prompt), THREE_WRITES),
+    _step(
+        "elect",
+        "Candidate",
+        "Does a candidate ask for votes in a new epoch? When it gets one, does it update its "
+        "wal_epoch, save, and promote itself?",
+        ELECTING,
+        *ELECTIONS,
+    ),
+    _step(
+        "catch-up",
+        "CaughtUpCandidate",
+        "Does on_vote call choose_wal, and does that leave the candidate with the longer WAL?",
+        SURVIVING,
+        *BEHIND,
+    ),
+    _step(
+        "late-wal",
+        "CarefulStandby",
+        "Does a standby store a WAL exactly if it is from a later epoch than its own WAL, or from "
+        "the same epoch and longer?",
+        SURVIVING,
+        LATE_WAL,
+        LONGER_WAL,
+    ),
+    _step(
+        "fence",
+        "FencingStandby",
+        "Does a WAL from an epoch before the server's own get only a fenced reply with that newer "
+        "epoch, while every other WAL is handled as before?",
+        SURVIVING,
+        *OLD_PRIMARY,
+    ),
+    _step(
+        "newest-wal",
+        "EpochCandidate",
+        "Does the candidate compare the epochs of the two WALs first, and their lengths only if "
+        "those are equal?",
+        SURVIVING,
+        *DIVERGED,
+        *BEHIND,
+    ),
+    _step(
+        "vote-once",
+        "Voter",
+        "Does a server vote exactly if the request's epoch is newer than any that it knows?",
+        ELECTING,
+        RIVALS,
+        PRIMARY_CRASHES,
+    ),
+    _step("late-reply", "FailoverServer", _CURRENT, ELECTING, LATE_VOTE),
+    _step(
+        "late-reply",
+        "FailoverServer",
+        _CURRENT,
+        (primaries_are_elected, _COMMITTED, _SURVIVE),
+        STALE,
+        _LATE_PROMISE,
+    ),
+    _step(
+        "own-writes",
+        "ReadReplica",
+        "Does a standby learn the commit LSN from every WAL that it accepts, and answer exactly if "
+        "that has reached the read's LSN?",
+        READING,
+        *OWN_READS,
+    ),
+    _step(
+        "latest",
+        "ReadablePrimary",
+        "Does the read wait until the last record that is now in the WAL is committed?",
+        READING,
+        *LATEST_READS,
+    ),
+    _step(
+        "lease",
+        "Database",
+        "Is the lease valid exactly while two or more monitors have granted a heartbeat that was "
+        "sent less than 100 ms ago?",
+        READING,
+        *LEASES,
+    ),
+)

@@ -1,0 +1,119 @@
+"""The invariants of leases and membership changes in capstone E, checked on the messages alone."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from math import inf
+
+from dsviz.check.verdict import Verdict, labeled
+from dsviz.dives.lab_messages import steps
+from dsviz.sim.faults import ClockDrift
+from dsviz.trace import Message, Trace
+
+LEASE, MARGIN = 2000, 600  # as the notebook gives them
+FIRST = ("a1", "a2", "b1", "b2", "c1")
+SURE = "a read needs a lease or a confirmation"
+ONE_BY_ONE = "copies change one at a time"
+MOVED = "a move is confirmed only when it is safe"
+ADDS_FIRST = "the shard keeps five members"
+MEMBERSHIP = ("members", "copies")  # the kind of a membership entry, today and in version 1
+
+Copies = frozenset[str]
+
+
+def _is_majority(servers: Collection[str], copies: Copies) -> bool:
+    return 2 * len(copies.intersection(servers)) > len(copies)
+
+
+def acknowledges(msg: Message) -> bool:
+    """Return whether a message is a successful reply to `append_entries`."""
+    return msg.kind == "append_reply" and bool(msg.success)
+
+
+@dataclass
+class Changes:
+    """The membership changes that leaders have sent, and the servers that have each of them."""
+
+    known: dict[tuple[int, Copies], set[str]] = field(default_factory=dict)  # by place in the log
+
+    def note(self, msg: Message) -> None:
+        """Take note of an `append_entries` that is sent or an `append_reply` that is delivered."""
+        if msg.kind == "append_entries":
+            for place, (_, what, about) in enumerate(msg.entries, msg.prev_log_index):
+                if what in MEMBERSHIP:
+                    self.known.setdefault((place, frozenset(about)), set()).add(msg.src)
+        for (place, _), servers in self.known.items() if acknowledges(msg) else ():
+            if msg.match_index > place:
+                servers.add(msg.src)
+
+    def safe(self) -> list[Copies]:
+        """Return each membership that a majority of its own members has stored."""
+        settled = (one for (_, one), servers in self.known.items() if _is_majority(servers, one))
+        return [frozenset(FIRST), *settled]
+
+
+@labeled("membership changes are safe")
+def moves_step_by_step(trace: Trace) -> Verdict:
+    """Check that each change is one server away from a safe one, and `ok` waits for the last."""
+    changes, moves = Changes(), dict[int, Message]()
+    for sent, time, cause, msg in steps(trace, "append_entries", "append_reply", "move", "ok"):
+        if msg.kind == "move":
+            moves[msg.id] = msg
+        elif (msg.kind, sent) in (("append_entries", True), ("append_reply", False)):
+            before = len(changes.known)
+            changes.note(msg)
+            for _, new in list(changes.known)[before:]:
+                if all(len(new ^ old) > 1 for old in changes.safe()):
+                    said = f"{msg.src} changed the members to {', '.join(sorted(new))} at "
+                    said += f"{time:,.0f} ms, more than one server away from a committed membership"
+                    return Verdict(ONE_BY_ONE, "violated", said, time, (cause,))
+        elif msg.kind == "ok" and sent and msg.re in moves:
+            move = moves[msg.re]
+            if not any(move.new in one and move.old not in one for one in changes.safe()):
+                said = f"{msg.src} confirmed the move at {time:,.0f} ms, before a majority knew "
+                said += f"that {move.new} has replaced {move.old}"
+                return Verdict(MOVED, "violated", said, time, (cause,))
+    return Verdict(MOVED, "ok", "The members changed one at a time.")
+
+
+def adds_before_removing(trace: Trace) -> Verdict:
+    """Check that no leader sends a membership of fewer than five servers."""
+    changes = Changes()
+    for _, time, cause, msg in steps(trace, "append_entries"):
+        changes.note(msg)
+        for _, members in changes.known:
+            if len(members) < len(FIRST):
+                said = f"{msg.src} changed the members to {', '.join(sorted(members))} at "
+                said += f"{time:,.0f} ms, which are too few to survive the loss of any region"
+                return Verdict(ADDS_FIRST, "violated", said, time, (cause,))
+    return Verdict(ADDS_FIRST, "ok", "The shard always had at least five members.")
+
+
+def reads_are_sure(trace: Trace, lease: float = LEASE - MARGIN) -> Verdict:
+    """Check that a majority of the members backs each read, by a lease or by ReadIndex.
+
+    A trace has true times and a leader has only its own clock, so runs with drift are skipped.
+    """
+    drifts = any(isinstance(fault, ClockDrift) for fault in trace.faults)
+    heard: dict[str, dict[str, float]] = defaultdict(dict)  # by leader and follower
+    changes, asked = Changes(), dict[tuple[str, int], float]()
+    for sent, time, cause, msg in (
+        [] if drifts else steps(trace, "append_entries", "append_reply", "get", "ok")
+    ):
+        if msg.kind == "append_entries" and sent:
+            changes.note(msg)
+        elif acknowledges(msg) and not sent:
+            heard[msg.dst][msg.src] = max(msg.sent_at, heard[msg.dst].get(msg.src, -inf))
+        elif msg.kind == "get" and not sent:
+            asked.setdefault((msg.dst, msg.id), time)
+        elif msg.kind == "ok" and sent and (msg.src, msg.re) in asked:
+            since = min(asked[msg.src, msg.re], time - lease)
+            backers = [msg.src, *(one for one, at in heard[msg.src].items() if at >= since)]
+            every = [frozenset(FIRST), *(copies for _, copies in changes.known)]
+            if not any(_is_majority(backers, copies) for copies in every):
+                said = f"{msg.src} answered a read at {time:,.0f} ms, although no majority of the "
+                said += f"replicas had confirmed anything that it sent since {since:,.0f} ms"
+                return Verdict(SURE, "violated", said, time, (cause,))
+    return Verdict(SURE, "ok", "A majority backed every read.")

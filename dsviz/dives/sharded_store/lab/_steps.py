@@ -1,0 +1,170 @@
+"""The check of each step of capstone E. Its first situation is the fault that motivates it."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from dsviz.dives.sharded_store.lab import _invariants as invariants
+from dsviz.dives.sharded_store.lab._cluster import few_requests, placing
+from dsviz.dives.sharded_store.lab._properties import (
+    BALANCE,
+    JUDGED,
+    copies_have_their_place,
+    counts_are_right,
+    goes_on,
+    reads_are_near,
+)
+from dsviz.dives.sharded_store.lab._situations import MOVED, OTHERS, PLACES, RUNS, STAYS, STORED
+from dsviz.grading.kit import Setting, Situation, step
+from dsviz.grading.lab import Check, Classes, Property
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import ClockDrift, Crash, Cut, Delay, Partition
+from dsviz.sim.scenario import Scenario
+
+
+def _small(duration: float, **requests: Any) -> Setting:
+    """Return the setting of a run whose logs fit into the picture."""
+
+    def cluster(classes: Classes, seed: int, over: float) -> Scenario:
+        return few_requests(classes, duration, **requests)
+
+    return replace(STAYS, cluster=cluster)
+
+
+def _graded(*beginnings: str) -> list[Situation]:
+    """Return the graded situations whose names begin with these words."""
+    known = (*STORED, *(replace(one, setting=RUNS) for one in MOVED))
+    return [next(one for one in known if one.name.startswith(start)) for start in beginnings]
+
+
+def _shard(id: str, cls: str, properties: tuple[Property, ...], *chosen: Situation) -> Check:
+    return step(id, replace(STAYS, promises=properties), {"ShardReplica": cls}, *chosen)
+
+
+def _planner(id: str, cls: str, balanced: int, shards: int) -> Check:
+    """Return a check that begins with this many shards, and has `balanced` parts of `BALANCE`."""
+    spread = partial(copies_have_their_place, balance=BALANCE[:balanced])
+    small = replace(PLACES, cluster=partial(placing, ((shards, 3),)))
+    return step(
+        id,
+        replace(PLACES, promises=(no_errors, spread)),
+        {"Placement": cls},
+        Situation(f"{shards} shards on nine servers", "", setting=small),
+        Situation("more shards and servers", ""),
+    )
+
+
+COUNTING = (no_errors, counts_are_right, goes_on)
+CONFIRMING = (*COUNTING, partial(invariants.reads_are_sure, lease=0))
+LEASING = (*COUNTING, partial(invariants.reads_are_sure, lease=invariants.LEASE))
+MOVING = (no_errors, invariants.adds_before_removing, invariants.moves_step_by_step, *COUNTING[1:])
+
+COUNT_ADVICE = "Does the leader propose the request, and does apply store and return the new value?"
+INCREMENTS = Situation(
+    "three increments and two reads",
+    COUNT_ADVICE,
+    setting=_small(1300, web=(250, 850), app=(600,), reads=(520, 1150)),
+)
+NEW_LEADER = Situation(
+    "the leader crashes, so the client tries every server",
+    COUNT_ADVICE,
+    lambda at: [Crash("a1", at)],
+    setting=_small(5700, web=(250, 1100)),
+)
+LOST_RESPONSE = Situation(
+    "a response is lost, so the client retries",
+    "The request is in the log twice. Does the second entry leave the counter alone, and return "
+    "the first one's result?",
+    lambda at: [Cut("a1", "web", at, 250)],
+    setting=_small(2000, web=(250, 1050), app=(600,), reads=(1850,)),
+)
+DEPOSED = Situation(
+    "the leader is cut off and replaced",
+    "a1 cannot learn about the new leader. Does a read wait until a majority has confirmed a1, "
+    "and is it answered once the new leader is confirmed?",
+    lambda at: [Partition(("a1",), OTHERS, at)],
+    setting=_small(4800, web=(250, 1100), reads=(700, 3850)),
+)
+BARE_MAJORITY = Situation(
+    "region b fails",
+    "Only three members are left, and the leader is one of them. Does it count itself?",
+    lambda at: [Crash("b1", at), Crash("b2", at)],
+    setting=_small(5700, web=(250,), reads=(1100,)),
+)
+LOCAL_READS = Situation(
+    "reads from the leader's region", "", setting=_small(1600, web=(250,), reads=(720, 1320))
+)
+SLOW_ACKS = Situation(
+    "acknowledgments take longer than a lease",
+    "A confirmation arrives too late to give you a lease. Which reads does it still allow?",
+    lambda at: [Delay(2100, server, "a1", at) for server in OTHERS],
+    setting=_small(7600, web=(250,), reads=(3050,)),
+)
+DRIFT = Situation(
+    "the leader's clock is slow, and it is cut off",
+    "The leader's clock is slow, and the followers' are fast. Where does the lease end first?",
+    lambda at: [
+        ClockDrift("a1", -150_000, 100),
+        *(ClockDrift(server, 150_000, 100) for server in OTHERS),
+        Partition(("a1",), OTHERS, 1150),
+    ],
+    setting=_small(4000, web=(250, 1200), reads=(720, 3300)),
+)
+MOVE = Situation(
+    "c2 replaces c1",
+    "Does each call find the next step from the current members, and does the last one reply?",
+    setting=_small(5600, web=(250, 2450), move=1020),
+)
+INTERRUPTED = Situation(
+    "the leader crashes between the two changes",
+    "The next leader has to finish the move. How can it tell which step comes next?",
+    lambda at: [Crash("a1", at + 200)],
+    setting=_small(5900, web=(250,), move=1020),
+)
+SPLIT = Situation(
+    "the network splits just before the move",
+    "Does a change wait while the previous one is uncommitted, and go ahead once it is committed?",
+    lambda at: [Partition(("a1", "a2", "c2"), ("b1", "b2", "c1"), at - 100, 1500)],
+    setting=_small(7000, web=(250,), move=1020),
+)
+EMPTY_MEMBER = Situation(
+    "region b fails, and the new server crashes",
+    "The new server had not caught up. Did it already count toward the majority?",
+    lambda at: [Crash("b1", at + 60), Crash("b2", at + 60), Crash("c2", at + 250)],
+    setting=_small(6100, web=(250, 1450), move=1020),
+)
+CATCH_UP = replace(
+    MOVE, advice="Does the new server get the log as a learner, and join once it has caught up?"
+)
+READS = _graded("the leader can't", "region a can't", "the followers'", "messages get slower")
+
+CHECKS = (
+    _shard("increment", "CounterReplica", COUNTING, INCREMENTS, NEW_LEADER),
+    _shard(
+        "deduplicate",
+        "Deduplicator",
+        COUNTING,
+        LOST_RESPONSE,
+        *_graded("nothing", "responses", "region a fails"),
+    ),
+    _shard("read-index", "ConfirmedReader", CONFIRMING, DEPOSED, BARE_MAJORITY, *READS[1:]),
+    _shard("lease", "LeaseReader", (no_errors, reads_are_near), LOCAL_READS),
+    _shard("lease", "LeaseReader", LEASING, *READS[:3], SLOW_ACKS),
+    _shard("drift", "SafeLeaseReader", JUDGED, DRIFT, *READS[:3], *_graded("clocks")),
+    _shard("drift", "SafeLeaseReader", (no_errors, reads_are_near), LOCAL_READS),
+    _shard("move", "Mover", MOVING, MOVE, INTERRUPTED),
+    _shard("one-change", "CarefulMover", MOVING, SPLIT, MOVE, *_graded("the leader's messages")),
+    _shard(
+        "learner",
+        "ShardReplica",
+        JUDGED,
+        EMPTY_MEMBER,
+        CATCH_UP,
+        *_graded("the leader dies", "the leader is cut"),
+    ),
+    _planner("regions", "RegionPlanner", 0, 3),
+    _planner("balance", "BalancedPlanner", 1, 6),
+    _planner("leaders", "Placement", 2, 18),
+)

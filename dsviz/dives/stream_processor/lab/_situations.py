@@ -1,0 +1,172 @@
+"""The faults of lab D, and its graded checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.dives.stream_processor import runs
+from dsviz.dives.stream_processor.lab import _invariants
+from dsviz.dives.stream_processor.lab._cluster import LIMIT, SOURCES, WORKERS, Steady, cluster
+from dsviz.dives.stream_processor.lab._properties import COUNTING, DURABLE, nothing_in_vain
+from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.kit.game_day import game_day
+from dsviz.grading.properties import no_errors
+from dsviz.sim.faults import Crash, Cut, Delay, DiskStall, Duplicate, Fault, PowerLoss, Restart
+
+CLASSES = ("Worker", "Coordinator")
+#: For the steps in which the coordinator does not fail yet.
+STEADY = Setting(
+    cluster, (*COUNTING, _invariants.commits_what_is_complete), CLASSES, {"Coordinator": Steady}
+)
+RUNS = replace(STEADY, promises=(*STEADY.promises, *DURABLE))
+CALMLY = Setting(cluster, (no_errors, nothing_in_vain), CLASSES)
+
+#: Delays of which one falls into each phase of a checkpoint: there is one every 65 ms.
+PHASES = (0, 10, 20, 30, 40, 50, 60)
+
+
+def dark(at: float) -> list[Fault]:
+    """Return a power loss of all but the output log."""
+    nodes = ("ctl", *SOURCES, *WORKERS)
+    return [PowerLoss(nodes, at), *(Restart(node, at + 10) for node in nodes)]
+
+
+CALM = Situation("no faults", "Which payments belong to this checkpoint, and which to the next?")
+IDLE = Situation("no faults", "Does any node need this message?")
+COUNTS = (
+    CALM,
+    Situation(
+        "the other worker crashes",
+        "After the restore, are your counts and results exactly those of the checkpoint?",
+        lambda at, later: [Crash("w2", at + later), Restart("w2", at + later + 10)],
+        after=PHASES,
+    ),
+    Situation(
+        "a write to the output is lost",
+        "You sent the results. Has the output confirmed that it has them?",
+        lambda at: [Cut("w1", "out", at, 70)],
+    ),
+    Situation(
+        "the output's replies are delayed",
+        "The job has been restored since that write. Which epoch does this reply belong to?",
+        lambda at: [Delay(70, "out", "w2", at, 70)],
+    ),
+)
+DECIDES = (
+    Situation(
+        "a snapshot is delayed",
+        "The job has been restored in the meantime. Which epoch is this snapshot from?",
+        lambda at: [Delay(70, "w2", "ctl", at, 70)],
+    ),
+    Situation(
+        "a snapshot is lost",
+        "Three snapshots arrived before the restore. Are they still valid?",
+        lambda at: [Cut("w1", "ctl", at, 70)],
+    ),
+    Situation(
+        "a source is cut off from the coordinator, and a worker crashes",
+        "The workers restore their counts. Which offset does this source restore?",
+        lambda at: [Cut("s1", "ctl", at, 150), Crash("w2", at + 140), Restart("w2", at + 150)],
+    ),
+    Situation(
+        "the coordinator cannot reach the output",
+        "You sent a commit. How do you know that it arrived?",
+        lambda at, longer: [Cut("ctl", "out", at, longer)],
+        after=(70, 150),  # the longer one outlasts the next checkpoint
+    ),
+)
+NIGHT = (
+    Situation(
+        "the coordinator loses power",
+        "The checkpoint is complete but not committed. Are its transaction ids on disk?",
+        lambda at: [Cut("ctl", "out", at, 70), PowerLoss("ctl", at + 70), Restart("ctl", at + 80)],
+    ),
+    Situation(
+        "the coordinator loses power while it writes",
+        "These results are committed. Which checkpoint is restored after the restart?",
+        lambda at: [DiskStall("ctl", at, 90), PowerLoss("ctl", at + 80), Restart("ctl", at + 100)],
+    ),
+    Situation(
+        "the power fails twice",
+        "The output has transactions from the first attempt. Do the new ones have different ids?",
+        lambda at: [fault for ms in (at, at + 65) for fault in dark(ms)],
+    ),
+    Situation(
+        "the coordinator is down past the transaction timeout",
+        "The output has aborted this transaction. Did you report its results as missing?",
+        lambda at: [
+            Cut("ctl", "out", at, 70),
+            PowerLoss("ctl", at + 70),
+            Restart("ctl", at + 70 + LIMIT),
+        ],
+    ),
+)
+PROTOCOL = ("trigger", "write", "written", "snapshot", "restore", "commit", "committed")
+PROTOCOL_1 = ("barrier", "part")  # what version 1 calls a trigger and a snapshot
+_KINDS = (*PROTOCOL, *PROTOCOL_1)
+MOVES = (Lose(_KINDS), Late(_KINDS, (70, 130, 280)), Repeat(_KINDS), Kill((5,), power=True))
+AIMED = Attack(
+    Adversary(("ctl", *WORKERS), (*MOVES, Freeze((110,))), 12, since=40, until=260, reach=80),
+    (CALM, DECIDES[1]),
+)
+INTERRUPTED = Situation(
+    "the coordinator is down past the timeout, and crashes again when it learns of the loss",
+    "Is there a moment at which the coordinator has forgotten these results but not reported them?",
+    lambda at, later: [
+        *NIGHT[-1].faults(at),
+        Crash("ctl", at + 70 + LIMIT + later),
+        Restart("ctl", at + 80 + LIMIT + later),
+    ],
+    after=(5.5, 6.5),
+)
+LATE_WRITTEN = Situation(
+    "a late confirmation arrives while the next write is lost",
+    "You are waiting for a newer transaction. Which one does this reply confirm?",
+    lambda at: [Delay(130, "out", "w2", at, 70), Cut("w2", "out", at + 70, 150)],
+)
+LEFTOVERS = (
+    Situation(
+        "a late confirmation arrives while the next commit is lost",
+        "You sent the earlier commit more than once. Which transaction does each reply confirm?",
+        lambda at: [Delay(70, "out", "ctl", at, 70), Cut("ctl", "out", at + 70, 100)],
+    ),
+    Situation(
+        "a snapshot is duplicated, and the next one is delayed",
+        "The copy arrives when its checkpoint is complete. Does it count for the next one?",
+        lambda at: [Duplicate(1.0, "w2", "ctl", at, 70), Delay(10, "w2", "ctl", at, 150)],
+    ),
+)
+STORM = Schedule(
+    ("Crash", "PowerLoss", "Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
+    count=(1, 3),
+    nodes=("ctl", "out", *SOURCES, *WORKERS),
+    since=0.15,
+    until=0.8,
+    longest=0.5,
+)
+
+DAY = game_day(runs.game_day().faults, ("ctl", "out", *SOURCES, *WORKERS), faster=20)
+
+RESTORE, COMMIT = "workers restore their state", "complete checkpoints are committed"
+RECOVERY, WASTE = "the coordinator recovers", "no unnecessary work"
+COUNTED = situations(RUNS, "workers go back", 1, *COUNTS, LATE_WRITTEN, label=RESTORE)
+DECIDED = situations(
+    RUNS, "a checkpoint counts for all", 2, *DECIDES, AIMED, *LEFTOVERS, label=COMMIT
+)
+SURVIVES = situations(RUNS, "it survives the night", 1, *NIGHT, INTERRUPTED, label=RECOVERY)
+# Unnecessary work is safe, so it costs only this point.
+VAIN = situations(CALMLY, "nothing in vain", 1, IDLE, label=WASTE)
+GRADED = (DECIDED, COUNTED, SURVIVES, VAIN)
+HIDDEN = hidden(
+    RUNS,
+    "mishaps of all kinds, hidden seeds",
+    3,
+    STORM,
+    DECIDED,
+    COUNTED,
+    SURVIVES,
+    last=DAY,
+    label="random faults, hidden seeds",
+)
