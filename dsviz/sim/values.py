@@ -74,7 +74,8 @@ def frozen(value: Any, where: str = "value") -> Any:
     if isinstance(value, dict):
         return FrozenDict((frozen(k, where), frozen(v, where)) for k, v in value.items())
     if isinstance(value, (set, frozenset)):
-        return frozenset(frozen(item, where) for item in value)
+        # Members whose hashes collide keep their order of insertion. The sandbox sorts them too.
+        return frozenset(sorted((frozen(item, where) for item in value), key=repr))
     if isinstance(value, Enum):
         return value
     if isinstance(value, tuple):  # a NamedTuple keeps its type

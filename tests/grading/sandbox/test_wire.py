@@ -36,6 +36,12 @@ def test_plain_values_cross_unchanged(value):
     assert type(back) is type(cold)
 
 
+@pytest.mark.parametrize("members", [(0, 8), (8, 0)], ids=str)
+def test_a_set_keeps_its_order_although_hashes_collide(members):
+    cold = frozen(frozenset(members))
+    assert list(wire.decode(wire.load(wire.dump(wire.encode(cold))))) == list(cold)
+
+
 @pytest.mark.parametrize(
     "data",
     [
