@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import os
+import sys
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Any
 
-from IPython.display import display
-
+from dsviz._lab_notebook import _frontend
 from dsviz._lab_notebook._wording import not_ready, step_outcome, total_outcome, unfinished
 from dsviz._steps import Step, progress_key
 from dsviz.answers import keep
@@ -83,7 +83,7 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
         if outcome is None:
             # Finding the cause takes seconds, so it waits until the learner asks.
             known = cells or defining_cells(lab, classes.values())
-            marks = practice._marks(lab, work, step, known, failures.append)
+            marks = practice._marks(lab, work, step, known, failures.append, _frontend.show_progress)
             outcome = _outcome(lab, work, current, marks, cells)
             player = _player(lab, step, classes, marks)
     except DsvizError as error:
@@ -95,7 +95,7 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
     result = CheckResult(outcome, _help(lab, current, code) if current else None, cause)
     if outcome.status != "passed" and os.environ.get("NBGRADER_VALIDATING"):
         raise practice.NotPassedError(repr(result))
-    display(result)  # type: ignore[no-untyped-call]
+    _frontend.display(result)
     return player
 
 
@@ -132,7 +132,8 @@ def _cause(lab: Lab, code: dict[str, str], failure: Failure) -> Callable[[], str
                 return f"{cause} See step {step.number}."
         return cause or NO_CAUSE
 
-    return find if packed.has_solution(lab.slug) else None
+    has_processes = sys.platform != "emscripten"  # a browser has none
+    return find if has_processes and packed.has_solution(lab.slug) else None
 
 
 def _help(lab: Lab, step: Step, code: dict[str, str]) -> Help:

@@ -13,7 +13,7 @@ from typing import Any
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._lab_versions import class_names, for_classes
 from dsviz.grading.feedback import Diagnose, Reporter
-from dsviz.grading.grade import mark_answers
+from dsviz.grading.grade import Progress, mark_answers
 from dsviz.grading.lab import Check, Lab, Mark, all_labs, lab_named, table
 from dsviz.grading.rehearsal import objection
 from dsviz.grading.run import Runs, run_check
@@ -123,6 +123,7 @@ def _marks(
     step: str | None,
     cells: Sequence[Mapping[str, Any]] | None,
     diagnose: Diagnose | None = None,
+    progress: Progress | None = None,
 ) -> list[Mark]:
     classes = {c.__name__: c for c in work if isinstance(c, type) and issubclass(c, Node)}
     answers = [item for item in work if isinstance(item, dict)]
@@ -136,7 +137,11 @@ def _marks(
             submitted({"cells": [dict(cell) for cell in cells]}, lab).code(), diagnose
         )
     checks = _chosen(lab, step) if classes else []
-    marks = [_mark(lab, one, classes, runs, author) for one in checks]
+    marks: list[Mark] = []
+    for one in checks:
+        marks.append(_mark(lab, one, classes, runs, author))
+        if progress is not None:
+            progress(len(marks), len(checks))
     for given in answers:
         marks += [mark_answers(questions, given) for questions in lab.asked(given)]
     if not marks:

@@ -94,6 +94,8 @@ def _misread(submission: Submission, given: Iterable[Mapping[Any, Any]]) -> Iter
 
 def _tried(submission: Submission, checks: Iterable[Check]) -> str | None:
     """Return what went wrong when the judge ran the first cases of these checks."""
+    if sys.platform == "emscripten":  # a browser has no processes
+        return None
     with Bench(submission) as bench:
         for check in checks:
             try:

@@ -2,7 +2,7 @@
 
 A background thread samples the stacks of the threads that are simulating, so events cost nothing
 extra. It counts samples instead of reading a clock, because a suspended laptop must not look like
-an endless loop. Where there are no threads, as in a browser, nothing is watched.
+an endless loop. A browser has no threads, so there the watched code takes the samples itself.
 """
 
 from __future__ import annotations
@@ -126,7 +126,15 @@ def _enclosing_loop(frame: FrameType) -> tuple[int, str]:
     return found, linecache.getline(code.co_filename, found).strip()
 
 
+def sample_this_thread() -> None:
+    """Take a sample from inside the watched code, on a platform that has no other thread."""
+    for watchdog in list(_sampler.watched):
+        watchdog.sample()
+
+
 def _interrupt(thread: int) -> None:
+    if thread == threading.get_ident():
+        raise _Interrupt
     import ctypes  # slow to import, and rarely needed
 
     ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(thread), ctypes.py_object(_Interrupt))

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import gzip
 import io
+import json
 import shutil
-import subprocess
 import tarfile
 import tempfile
 import zipfile
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from importlib import import_module, metadata
 from pathlib import Path
 
 import dsviz
-from dsviz.errors import DsvizError
+from dsviz.web._completions import completions
+from dsviz.web._libraries import LICENSES, bundled, npm
 
 HERE, PACKAGE = Path(__file__).parent, Path(dsviz.__file__).parent
 ROOT = PACKAGE.parent
@@ -26,27 +27,39 @@ CORE = (
     "python_stdlib.zip",
     "pyodide-lock.json",
 )
-#: Parts of the package that no page needs: judges, servers, and what only builds notebooks.
+#: Parts of the package that no lesson needs: graders, servers, and what only builds notebooks.
 LEFT_OUT = (
     "engines",
     "grading",
     "classroom",
     "authoring",
     "lab",
+    "_lab_notebook",
+    "libraries",
     "stand_ins",
     "assets",
     "player_parts",  # the player runs from its bundle
     "__pycache__",
 )
+#: Those of them that only the pages of labs download.
+_GRADER = ("grading", "lab", "_lab_notebook")
+_SUFFIXES = (".py", ".js", ".css", ".toml", ".json")
 LIBRARIES = ("traitlets", "tqdm")  # pure Python, and all that a page needs besides
 THEMES = ("sphinx", "sphinx-book-theme", "pydata-sphinx-theme")  # pages load their scripts
 
 
-def write_app(folder: Path) -> dict[str, int]:
-    """Write what all pages share, and return the size of each file that Python needs."""
+def write_app(folder: Path, _student: Mapping[str, bytes] | None = None) -> dict[str, int]:
+    """Write what all pages share, and return the size of each file that a lesson's Python needs.
+
+    `_student` holds the files of a student package, which then replace the installed ones.
+    """
     shutil.copytree(HERE / "assets", folder)
-    (folder / "course.zip").write_bytes(_course())
-    (folder / "licenses.txt").write_text(_licenses(), encoding="utf-8")
+    libraries = bundled(ROOT / "build")
+    shutil.copytree(libraries, folder / "libraries", ignore=shutil.ignore_patterns(LICENSES))
+    (folder / "completions.json").write_text(json.dumps(completions()), encoding="utf-8")
+    (folder / "course.zip").write_bytes(_archive(_files(), _student))
+    (folder / "grader.zip").write_bytes(_archive(_grader_files(), _student))
+    (folder / "licenses.txt").write_text(_licenses(libraries / LICENSES), encoding="utf-8")
     core = folder / "pyodide"
     core.mkdir()
     with tarfile.open(_pyodide()) as package:
@@ -62,7 +75,7 @@ def write_app(folder: Path) -> dict[str, int]:
     return {file.name: file.stat().st_size for file in loaded}
 
 
-def _licenses() -> str:
+def _licenses(of_libraries: Path) -> str:
     """Return the terms of what a site passes on to its readers."""
     parts = [
         (ROOT / "LICENSE").read_text(encoding="utf-8"),
@@ -70,6 +83,7 @@ def _licenses() -> str:
         "It contains Python: https://docs.python.org/3/license.html\n",
         f"Pagefind {metadata.version('pagefind')}: MIT License, https://pagefind.app\n",
         "Bootstrap and Font Awesome: see the LICENSE.txt files in _static/scripts/\n",
+        of_libraries.read_text(encoding="utf-8"),
     ]
     for library in (*LIBRARIES, *THEMES):
         files = [file for file in metadata.files(library) or () if file.name.startswith("LICEN")]
@@ -82,37 +96,40 @@ def _pyodide() -> Path:
     """Return the npm package, fetched the first time."""
     kept = ROOT / "build" / f"pyodide-{PYODIDE}.tgz"
     if not kept.exists():
-        npm = shutil.which("npm")
-        if npm is None:
-            raise DsvizError("The web edition needs npm to download Pyodide. Install Node.js.")
         kept.parent.mkdir(exist_ok=True)
         with tempfile.TemporaryDirectory(dir=kept.parent) as scratch:
-            command = [npm, "pack", f"pyodide@{PYODIDE}", "--silent"]
-            done = subprocess.run(command, cwd=scratch, capture_output=True, text=True, check=False)
-            if done.returncode:
-                raise DsvizError(f"npm could not fetch Pyodide: {done.stderr.strip()[-300:]}")
+            npm(Path(scratch), "download Pyodide", "pack", f"pyodide@{PYODIDE}")
             next(Path(scratch).glob("*.tgz")).replace(kept)
     return kept
 
 
-def _course() -> bytes:
-    """Return the package and the libraries that it needs in a page, as one archive."""
+def _archive(files: Iterable[tuple[str, Path]], student: Mapping[str, bytes] | None) -> bytes:
+    """Return these files as one archive; those of dsviz only as far as `student` has them."""
     made = io.BytesIO()
     with zipfile.ZipFile(made, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as archive:
-        for name, file in sorted(_files()):
-            archive.writestr(
-                zipfile.ZipInfo(name, (2026, 1, 1, 0, 0, 0)),
-                file.read_bytes(),
-                zipfile.ZIP_DEFLATED,
-            )
+        for name, file in sorted(files):
+            if student is None or not name.startswith("dsviz/"):
+                content = file.read_bytes()
+            elif name in student:
+                content = student[name]
+            else:
+                continue
+            entry = zipfile.ZipInfo(name, (2026, 1, 1, 0, 0, 0))
+            archive.writestr(entry, content, zipfile.ZIP_DEFLATED)
     return made.getvalue()
+
+
+def _grader_files() -> Iterable[tuple[str, Path]]:
+    for file in PACKAGE.rglob("*"):
+        parts = file.relative_to(PACKAGE).parts
+        if file.match("cells*.zip") or (file.suffix in _SUFFIXES and {*parts} & {*_GRADER}):
+            yield "/".join(("dsviz", *parts)), file
 
 
 def _files() -> Iterable[tuple[str, Path]]:
     for file in PACKAGE.rglob("*"):
         parts = file.relative_to(PACKAGE).parts
-        wanted = file.suffix in (".py", ".js", ".css", ".toml", ".json") and file.stem != "lab"
-        if wanted and not {*parts} & {*LEFT_OUT}:
+        if file.suffix in _SUFFIXES and not {*parts} & {*LEFT_OUT}:
             yield "/".join(("dsviz", *parts)), file
     for file in (HERE / "stand_ins").glob("*.py"):
         yield f"stand_ins/{file.name}", file

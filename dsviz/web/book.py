@@ -22,7 +22,7 @@ from dsviz.web.app import HERE
 from dsviz.web.contents import Entry, contents
 from dsviz.web.front import FRONT, TITLE
 from dsviz.web.outline import Page
-from dsviz.web.progress import progress_table
+from dsviz.web.progress import _steps_table, progress_table
 
 SETTINGS = {
     "project": TITLE,
@@ -54,7 +54,7 @@ def write_book(pages: Sequence[Page], folder: Path) -> None:
     sidebar = contents(pages)
     entries = [one for group in sidebar.values() for one in group]
     below = {one.address: {"": one.below} for one in entries if one.below}
-    progress = progress_table()
+    tables = {"progress": progress_table(), "steps": _steps_table()}
 
     def use_our_ids(app: Sphinx, tree: nodes.document) -> None:
         sections = by_name[app.env.docname].sections
@@ -63,7 +63,7 @@ def write_book(pages: Sequence[Page], folder: Path) -> None:
 
     def use_our_body(_app: Sphinx, name: str, _template: str, context: Any, _tree: Any) -> None:
         if name in by_name:
-            context.update(body=by_name[name].body, lesson=by_name[name].data, progress=progress)
+            context.update(body=by_name[name].body, lesson=by_name[name].data, **tables)
 
     with TemporaryDirectory() as scratch, docutils_namespace():
         source, made = Path(scratch, "source"), Path(scratch, "html")

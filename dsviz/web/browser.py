@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +14,9 @@ import ipywidgets
 
 from dsviz.answers import current
 from dsviz.content import content, lessons
+from dsviz.errors import DsvizError
+from dsviz.web._error_lines import error_lines
+from dsviz.web._loops import watch_loops
 from dsviz.web.session import Output, Session, leave_out_pictures
 from dsviz.widgets.kit.prediction import Outcome
 from dsviz.widgets.kit.progress import counted
@@ -34,16 +38,46 @@ class Page:
         self._post = post
         self._sent: set[str] = set()  # JavaScript modules that the page has by now
         about = json.loads(lesson)
-        self.session = Session(about["cells"], about["needs"])
+        self._lab = about.get("lab")
+        self.session = (self._lab_session if self._lab else Session)(about["cells"], about["needs"])
+        self.session._on_start = lambda number: post({"running": number})
+        self.session._on_compile = watch_loops
+        for number, source in about.get("edits", ()):  # what ran before Python was restarted
+            with suppress(SyntaxError):
+                self.session._replace(number, source)
         use_names(self.session.names)
         anywidget.AnyWidget.page = self._changed
         ipywidgets.VBox.page = self._changed_box
 
+    def _lab_session(self, cells: list[str], needs: list[list[int]]) -> Any:
+        from dsviz.web._lab_session import LabSession  # only a lab's page has the grader
+
+        session = LabSession(cells, needs)
+        session.install(lambda done, total: self._post({"progress": done / total}))
+        return session
+
+    def _update(self, cells: str) -> None:
+        """Take a lab's cells as they are in the editors."""
+        from dsviz.web._lab_session import LabSession, PageCell
+
+        assert isinstance(self.session, LabSession)
+        self.session.update([PageCell(**cell) for cell in json.loads(cells)])
+
+    def _open(self, name: str, content: Any) -> str:
+        """Return, as JSON, the learner's work in a notebook or else the `problem` with the file."""
+        from dsviz.web._opening import opened
+
+        try:
+            return json.dumps(opened(content.to_bytes(), name, self._lab["notebook"]))
+        except DsvizError as error:
+            return json.dumps({"problem": f"{error}."})
+
     def run(self, number: int, source: str | None = None) -> list[Output]:
         """Run a cell, and return what the page has to show for it."""
-        shown = [self._for_page(output) for output in self.session.run(number, source)]
+        shown = self.session.run(number, source)
+        self._post({"errorLines": error_lines(shown, self.session.cells)})
         self._keep_answers()
-        return shown
+        return [self._for_page(output) for output in shown]
 
     def prepare(self, number: int) -> str:
         """Make the widgets of a stored cell, unless they are there; return what went wrong.
@@ -58,7 +92,11 @@ class Page:
 
     def hear(self, name: str, message: str) -> None:
         """Take a click on a widget whose cell has been prepared or run."""
-        self.session.widgets[name].hear(json.loads(message))
+        self._post({"running": int(name.partition(".")[0])})
+        with self.session._in_folder() as written:
+            self.session.widgets[name].hear(json.loads(message))
+        if written:
+            self._post({"files": written})
         self._keep_answers()
 
     def progress(self, answers: str) -> dict[str, Any]:

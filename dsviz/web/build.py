@@ -8,12 +8,16 @@ import sys
 import time
 from collections.abc import Sequence
 from pathlib import Path
+from typing import NamedTuple
 
+from dsviz import shipped
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
 from dsviz.old_names import moved_from
 from dsviz.student_package import build_student_package
+from dsviz.student_package.contents import student_files
 from dsviz.student_package.wheel import FILENAME
+from dsviz.web._lab_page import LabPage
 from dsviz.web.app import ROOT, write_app
 from dsviz.web.book import write_book
 from dsviz.web.contents import labs_page
@@ -33,7 +37,14 @@ BESIDE = (
 )
 
 
-def build(folder: Path, names: Sequence[str] = ()) -> str:
+class _ClassSite(NamedTuple):
+    """The help that a site for a class keeps, as `build_student_package` takes it."""
+
+    hints: int
+    solutions: bool
+
+
+def build(folder: Path, names: Sequence[str] = (), _class: _ClassSite | None = None) -> str:
     """Build the site into `folder`, and return a sentence about it.
 
     With `names`, only the notebooks with one of them in their path. Raises DsvizError when there is
@@ -43,23 +54,31 @@ def build(folder: Path, names: Sequence[str] = ()) -> str:
     leave_out_pictures()
     os.environ["DSVIZ_HOME"] = str(folder.resolve() / "nobody")  # not the builder's own answers
     notebooks = [path for path in _notebooks() if not names or any(n in str(path) for n in names)]
+    student = None
+    if _class is not None:  # an instructor's copy of a notebook may hold solutions
+        student, known = student_files(*_class), shipped.fingerprints()
+        notebooks = [path for path in notebooks if path.relative_to(ROOT).as_posix() in known]
     if not notebooks:
         raise DsvizError(f"no notebook has {' or '.join(names)} in its path")
     built = [one for one in concepts() if ROOT / f"course/{one.slug}.ipynb" in notebooks]
     sheets = review_pages(built)  # first, so that a lesson that lacks a part is reported at once
     _empty(folder)
-    downloads = write_app(folder / "app")
+    downloads = write_app(folder / "app", student)
+    with_grader = downloads | {"grader.zip": (folder / "app/grader.zip").stat().st_size}
     megabytes = round(sum(downloads.values()) / 1e6, 1)
     front = _page(front_page(megabytes), FRONT, folder, downloads)
     lessons = []
     for number, path in enumerate(notebooks, 1):
         print(f"[{number}/{len(notebooks)}] {_address(path)}", file=sys.stderr)
-        lessons.append(_page(Lesson(path), _address(path), folder, downloads))
+        if path.is_relative_to(ROOT / "labs"):
+            lessons.append(_page(LabPage(path), _address(path), folder, with_grader))
+        else:
+            lessons.append(_page(Lesson(path), _address(path), folder, downloads))
     shutil.copytree(ROOT / "course/figures", folder / "course/figures")
     glossary = glossary_page()
     pages = [front, *lessons, *sheets, glossary]
     if labs := [page for page in lessons if page.address.startswith("labs/")]:
-        pages.append(labs_page(labs, _write_package(folder / "labs")))
+        pages.append(labs_page(labs, _write_package(folder / "labs", _class)))
     write_book(pages, folder)
     # The front page and the review sheets only repeat what the lessons say.
     write_index([*lessons, by_term(glossary)], folder / "search")
@@ -70,10 +89,10 @@ def build(folder: Path, names: Sequence[str] = ()) -> str:
     )
 
 
-def _write_package(folder: Path) -> str:
+def _write_package(folder: Path, for_class: _ClassSite | None) -> str:
     """Write the student package, and return its name, or "" if it cannot be built."""
     try:
-        build_student_package(folder)
+        build_student_package(folder, *for_class or ())
     except DsvizError as error:  # an author who previews an edited notebook still needs the site
         print(f"Warning: the site will not offer the course's package: {error}", file=sys.stderr)
         return ""

@@ -16,10 +16,18 @@ BOOKLET, GLOSSARY = "review/booklet.html", "glossary.html"
 
 ABOUT_LABS = """# Labs
 
-In a lab you implement a concept yourself, and an automatic grader tries to break it. You can read
-the labs here. To solve one, you need JupyterLab.
+In a lab you implement a concept yourself, and an automatic grader tries to break it. You can solve
+every lab on its page, with nothing to install. Start with lab 00, which takes about 20 minutes.
 
 """
+_TRANSFER = """Your code and progress are saved only in this browser. To move them to another
+computer, or to keep a backup, export them.
+
+<p class="transfer"><button type="button" class="export">Export my progress</button>
+<button type="button" class="import">Import progress</button> <span role="status"></span></p>
+"""
+_IN_JUPYTER = """To get your grade, including the hidden checks, or to solve a lab in JupyterLab,
+install the course. """
 _FROM_PACKAGE = """You need Python 3.11 or newer.
 <a download href="{address}">Download the course</a>, which has all lessons and labs but no
 solutions. Keep the file's name, and run these commands in the folder where you saved it:
@@ -77,8 +85,11 @@ def labs_page(labs: Sequence[Page], package: str = "") -> Page:
     """Return the list of labs. `package` is the name of the wheel beside it, if there is one."""
     links = (f"- [{lab.title}]({lab.address.removeprefix('labs/')})\n" for lab in labs)
     install = _FROM_PACKAGE.format(address=quote(package), name=package) if package else _FROM_CLONE
-    solving = f"## Solving a lab\n\n{install}The labs are in the folder `labs`.\n\n"
-    text = prose(f"{ABOUT_LABS}{solving}## All labs\n\n{''.join(links)}")
+    # Saved links use the id of an earlier heading.
+    heading = '## Installing the course\n\n<span id="solving-a-lab"></span>'
+    solving = f"{heading}{_IN_JUPYTER}{install}The labs are in the folder `labs`.\n"
+    progress = f"## Your progress\n\n{_TRANSFER}"
+    text = prose(f"{ABOUT_LABS}## All labs\n\n{''.join(links)}\n{progress}\n{solving}")
     return page_of(LABS, f'<section class="text">{text}</section>')
 
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from dsviz._steps import FIRST_LAB
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash
 from dsviz.web.app import ROOT
-from dsviz.web.contents import parts
+from dsviz.web.contents import _TRANSFER, parts
 from dsviz.web.front_cluster import CRASH_TIMES, LEADER, cluster
 from dsviz.web.pages import Cell, Lesson, cells_of, state_file
 from dsviz.widgets.player import Player
@@ -25,7 +26,8 @@ Learn distributed systems by breaking them. These three servers keep copies of o
 with the crown is their leader.
 
 <p class="hero"><button type="button" class="crash" data-times="{",".join(map(str, CRASH_TIMES))}"
-disabled>Crash the leader</button> <a href="course/00-start-here.html">Start the course</a></p>
+disabled>Crash the leader</button> <a class="first-lab" href="labs/{FIRST_LAB}/{FIRST_LAB}.html">Start
+here: write your first node</a> <a href="course/00-start-here.html">Read about the course</a></p>
 """
 
 CLUSTER = f"""from dsviz import Player
@@ -39,8 +41,8 @@ any server or link to inject a fault of your own.
 
 ## The course
 
-Each lesson explains one concept, then gives you a simulated cluster to break. There is nothing to
-install.
+Each lesson explains one concept, then gives you a simulated cluster to break. In its
+[lab](labs/index.html), you implement the concept yourself. There is nothing to install.
 """
 
 REVIEW = """To review a concept, use its [review sheet](review/booklet.html) or the
@@ -51,8 +53,8 @@ ABOUT = """## In the browser
 - The lessons are notebooks. Where one says *run the next cell*, press **Show what happens**.
 - The simulator is written in Python. Your browser downloads it ({megabytes} MB) the first time you
   reach a player or a question in a lesson. Nothing is fetched from any other site.
-- Your answers stay in this browser and are never sent anywhere.
-- Real engines and lab grading need JupyterLab, so these pages show their recorded output.
+- Your answers and code stay in this browser and are never sent anywhere.
+- Real engines need JupyterLab, so these pages show their recorded output.
 """
 
 
@@ -71,6 +73,7 @@ def front_page(megabytes: float) -> Lesson:
         _text("more", _from_course("\n".join(more)) + REVIEW),
         _text("progress", "## Your progress\n\nSelect a lesson to see what it builds on."),
         start["map"],
+        _text("transfer", _TRANSFER),
         _text("about", ABOUT.format(megabytes=megabytes)),
     ]
     page = Lesson(ROOT / "index.ipynb", cells)

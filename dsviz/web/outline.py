@@ -10,7 +10,7 @@ from typing import Any
 #: A heading as `prose` writes it.
 HEADING = re.compile(r'<h([1-6]) id="([^"]*)">(.*?)<a class="anchor-link".*?</a></h\1>', re.DOTALL)
 #: Ids that the page around the text uses.
-TAKEN = ("lesson", "python", "progress-table", "search", "main-content")
+TAKEN = ("lesson", "python", "progress-table", "steps-table", "search", "main-content")
 
 
 @dataclass(frozen=True)

@@ -53,14 +53,7 @@ PHONE_PICTURE = 460
 _OPENING = re.compile(r'\A<p>(?!<strong>|<a class="picture")')
 _DIAGRAM = re.compile(r"```mermaid\n(.*?)```", re.DOTALL)
 
-LAB = (
-    '<p class="told">You can read this lab here. To solve it, '
-    '<a href="../index.html#solving-a-lab">install the course</a> and open the lab in JupyterLab. '
-    'If you have installed it already, you can also <a download href="{name}/{name}.ipynb">'
-    "download this notebook</a>.</p>"
-)
 RECORDED = "Recorded output. This cell runs only in JupyterLab."
-MARKED = "Recorded output for a correct solution."
 NOT_HERE = "This cell is needed only in JupyterLab."
 
 RUN = (
@@ -84,15 +77,10 @@ class Lesson:
         self.code = [_source(cell) for cell in self.cells if cell["cell_type"] == "code"]
         self.needs = needs(self.code)
         apart = {number for number, source in enumerate(self.code) if ELSEWHERE.search(source)}
-        self.lab = notebook.parent.parent == ROOT / "labs"  # is written and marked in JupyterLab
-        if self.lab:
-            apart = {*range(len(self.code))}
-            _add_recorded_checks(
-                self.cells, ROOT / "solutions" / notebook.relative_to(ROOT / "labs")
-            )
+        self.lab = notebook.parent.parent == ROOT / "labs"
         self.elsewhere = {n for n, above in enumerate(self.needs) if {n, *above} & apart}
         self.session = Session(self.code, self.needs)
-        self.files: dict[str, bytes] = {notebook.name: notebook.read_bytes()} if self.lab else {}
+        self.files: dict[str, bytes] = {}
         self.modules: dict[str, tuple[str, str]] = {}
 
     @property
@@ -103,7 +91,7 @@ class Lesson:
 
     def body(self) -> str:
         """Run what shows a widget, and return the cells as HTML. Can be called once."""
-        parts, number = [LAB.format(name=self.name)] * self.lab, 0
+        parts, number = [], 0
         with closing(self.session):
             for cell in self.cells:
                 if cell["cell_type"] == "markdown":
@@ -133,13 +121,13 @@ class Lesson:
         retired = cell["metadata"].get("retired", False)
         if retired:
             parts.insert(0, f'<p class="told">{NOTE}</p>')
-        if number in self.elsewhere and (cell["outputs"] or not self.lab):
-            told = MARKED if self.lab else RECORDED if cell["outputs"] else NOT_HERE
+        if number in self.elsewhere:
+            told = RECORDED if cell["outputs"] else NOT_HERE
             parts.append(f'<p class="told">{told}</p>')
         if hidden:
             parts.append('<button type="button" class="reveal">Show what happens</button>')
         parts.append(f'<div class="outputs">{self._outputs(cell, number)}</div>')
-        kinds = "cell" + " hidden" * hidden + " lab" * self.lab + " retired hidden" * retired
+        kinds = "cell" + " hidden" * hidden + " retired hidden" * retired
         kinds += " teaching" * defines_code(source)
         marks = f'class="{kinds}" id="{_anchor(cell)}" data-cell="{number}"'
         marks += ' data-kept="yes"' if KEPT.search(source) else ""
@@ -239,17 +227,6 @@ class Lesson:
 def cells_of(notebook: Path) -> list[Cell]:
     """Return the cells of a notebook."""
     return json.loads(notebook.read_text(encoding="utf-8"))["cells"]
-
-
-def _add_recorded_checks(cells: list[Cell], solution: Path) -> None:
-    """Give the checks of a lab what they printed for its solution, of which they tell nothing."""
-    solved = {cell["id"]: cell for cell in cells_of(solution)} if solution.exists() else {}
-    for cell in cells:
-        outputs = solved.get(cell["id"], cell).get("outputs", [])
-        if cell["cell_type"] == "code" and _source(cell).startswith("check("):
-            cell["outputs"] = [one for one in outputs if one["output_type"] != "execute_result"]
-        elif cell["cell_type"] == "code" and _source(cell).endswith("lab.demo()"):
-            cell["outputs"] = outputs
 
 
 def _for_print(parts: list[str]) -> str:

@@ -4,13 +4,21 @@ from __future__ import annotations
 
 from typing import Any
 
+from dsviz._steps import progress_key, steps_of
 from dsviz.content import Content, Question, content, lessons
 from dsviz.options import released
+from dsviz.web.app import ROOT
 
 
 def progress_table() -> dict[str, Any]:
     """Return the questions of each lesson. assets/progress.js counts as the notebook's map does."""
     return {slug: _questions(content(slug)) for slug in lessons()}
+
+
+def _steps_table() -> dict[str, list[str]]:
+    """Return for each lab the names under which its passed steps are saved, in order."""
+    labs = (path.name for path in sorted(ROOT.glob("labs/*/")))
+    return {slug: [progress_key(slug, step) for step in steps_of(slug)] for slug in labs}
 
 
 def _questions(about: Content) -> dict[str, Any]:

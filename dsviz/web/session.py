@@ -9,14 +9,16 @@ from __future__ import annotations
 import ast
 import hashlib
 import io
+import linecache
 import os
+import re
 import sys
 import traceback
-from collections.abc import Sequence
-from contextlib import chdir, redirect_stdout
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import chdir, contextmanager, redirect_stdout
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from types import ModuleType
+from types import CodeType, ModuleType
 from typing import Any
 
 import dsviz
@@ -24,6 +26,9 @@ from dsviz.errors import DsvizError
 from dsviz.web.needs import needs
 
 Output = dict[str, Any]
+
+_MAX_PRINTED = 100_000  # characters that a page shows at a time; a loop can print millions
+_CELL_FILE = re.compile(r"cell (\d+)")
 
 
 class Stored:
@@ -66,6 +71,10 @@ class Session:
         self.boxes: dict[int, tuple[int, tuple[Any, ...]]] = {}  # by id: its cell, what is in it
         self.now = 0
         self._folder = TemporaryDirectory()  # in which the cells run
+        self._edited: set[int] = set()
+        # A page wants to know which cell starts, and what the reader's own code is compiled to.
+        self._on_start: Callable[[int], None] = lambda number: None
+        self._on_compile: Callable[[CodeType], None] = lambda code: None
 
     def run(self, number: int, source: str | None = None) -> list[Output]:
         """Run a cell, and those that it needs and that have not run; return what it shows.
@@ -75,10 +84,9 @@ class Session:
         """
         if source is not None:
             try:
-                self.needs = needs([*self.cells[:number], source, *self.cells[number + 1 :]])
+                self._replace(number, source)
             except SyntaxError as error:
-                return [{"kind": "error", "text": _sentence(error)}]
-            self.cells[number] = source
+                return [_error(error, number)]
         for needed in self.needs[number]:
             if needed not in self.ran:
                 shown = self._execute(needed, self.cells[needed])
@@ -86,11 +94,24 @@ class Session:
                     text = (
                         f"This cell depends on an earlier one, which failed:\n{shown[-1]['text']}"
                     )
-                    return [{"kind": "error", "text": text}]
-        before = self._files()
-        shown = self._execute(number, self.cells[number])
-        written = [file for file, state in self._files().items() if before.get(file) != state]
-        return shown + [{"kind": "file", "name": f.name, "data": f.read_bytes()} for f in written]
+                    return [shown[-1] | {"text": text, "failed": needed}]
+        with self._in_folder() as written:
+            shown = self._execute(number, self.cells[number])
+        return shown + written
+
+    def _replace(self, number: int, source: str) -> None:
+        self.needs = needs([*self.cells[:number], source, *self.cells[number + 1 :]])
+        self.cells[number] = source
+        self._edited.add(number)
+
+    @contextmanager
+    def _in_folder(self) -> Iterator[list[Output]]:
+        """Work in the cells' folder. Afterwards, the list holds the files that were written."""
+        before, written = self._files(), list[Output]()
+        with chdir(self._folder.name):
+            yield written
+        files = [file for file, state in self._files().items() if before.get(file) != state]
+        written += [{"kind": "file", "name": f.name, "data": f.read_bytes()} for f in files]
 
     def _files(self) -> dict[Path, int]:
         """Return the files that cells have written, each with the time of its last change."""
@@ -104,19 +125,28 @@ class Session:
     def _execute(self, number: int, source: str) -> list[Output]:
         self.now, self.shown, self.text = number, [], io.StringIO()
         self.widgets = {n: one for n, one in self.widgets.items() if not n.startswith(f"{number}.")}
+        self.ran.discard(number)
+        self._on_start(number)
+        file = f"cell {number}"
+        lines = [f"{line}\n" for line in source.split("\n")]
+        linecache.cache[file] = len(source), None, lines, file  # errors quote their line
         try:
             with redirect_stdout(self.text), chdir(self._folder.name):
                 tree = ast.parse(source)
                 last = (
                     tree.body.pop() if tree.body and isinstance(tree.body[-1], ast.Expr) else None
                 )
-                exec(compile(tree, f"cell {number}", "exec"), self.names)
+                code = compile(tree, file, "exec")
+                if number in self._edited:
+                    self._on_compile(code)
+                exec(code, self.names)
                 if isinstance(last, ast.Expr):
-                    self.display(eval(compile(ast.Expression(last.value), "", "eval"), self.names))
+                    value = compile(ast.Expression(last.value), file, "eval")
+                    self.display(eval(value, self.names))
             self.ran.add(number)
-        except Exception as error:
+        except (Exception, SystemExit) as error:
             self._show_text()
-            self.shown.append({"kind": "error", "text": _sentence(error)})
+            self.shown.append(_error(error, number))
         self._show_text()
         return self.shown
 
@@ -162,17 +192,39 @@ class Session:
         text = self.text.getvalue()
         self.text.seek(0)
         self.text.truncate()
+        if len(text) > _MAX_PRINTED:
+            text = f"{text[:_MAX_PRINTED]}\n… and {len(text) - _MAX_PRINTED:,} more characters"
         if text:
             self.shown.append({"kind": "text", "text": text.rstrip("\n")})
 
 
-def _sentence(error: Exception) -> str:
+def _error(error: BaseException, number: int) -> Output:
+    """Return the output for an error in the cell `number`, with the lines that led to it."""
+    frames = [
+        (int(cell[1]), frame)
+        for frame in traceback.extract_tb(error.__traceback__)
+        if (cell := _CELL_FILE.fullmatch(frame.filename))
+    ]
+    message = _sentence(error)
+    lines = {cell: frame.lineno for cell, frame in frames}  # the innermost one of each cell
+    if isinstance(error, SyntaxError) and not frames:
+        lines = {number: error.lineno}
+    places = [{"cell": cell, "line": line, "message": message} for cell, line in lines.items()]
+    if frames and not isinstance(error, DsvizError | ModuleNotFoundError):
+        frame = frames[-1][1]
+        where = "Line" if frame.name == "<module>" else f"In {frame.name}, line"
+        message = f"{where} {frame.lineno}: {frame.line}\n{message}"
+    return {"kind": "error", "text": message, "places": places}
+
+
+def _sentence(error: BaseException) -> str:
     """Return what went wrong: a sentence of dsviz, or the end of Python's own report."""
     if isinstance(error, DsvizError):
         return str(error)
     if isinstance(error, SyntaxError):
+        if (error.text or "").lstrip().startswith(("!", "%")):
+            return f"Line {error.lineno}: commands that start with ! or % need JupyterLab."
         return f"Line {error.lineno}: {error.msg}\n{(error.text or '').rstrip()}"
     if isinstance(error, ModuleNotFoundError):
         return f"Cannot import {error.name} in the browser. Check the name, or use JupyterLab."
-    lines = traceback.format_exception(error)
-    return "".join([lines[0], *lines[-2:]]) if len(lines) > 3 else "".join(lines)
+    return traceback.format_exception(error)[-1].rstrip()  # with Python's "Did you mean"

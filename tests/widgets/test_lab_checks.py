@@ -9,7 +9,7 @@ from IPython.core.interactiveshell import InteractiveShell
 from labtools import ROOT
 
 from dsviz import lesson
-from dsviz._lab_notebook import _check
+from dsviz._lab_notebook import _check, _frontend
 from dsviz.errors import DsvizError
 from dsviz.grading._program import without_markers
 from dsviz.grading.kit import packed
@@ -54,7 +54,7 @@ def learner(monkeypatch, tmp_path):
     shell.display_formatter.active_types = ["text/plain"]
     monkeypatch.setattr(Player, "_has_still", False)
     monkeypatch.setattr(lesson, "_notebook", Notebook.watched())
-    monkeypatch.setattr(_check, "display", shown.append)
+    monkeypatch.setattr(_frontend, "display", shown.append)
     monkeypatch.setattr(_check, "_helps", {})
     made = Learner(shell, shown)
     made.run("set-up").raise_error()

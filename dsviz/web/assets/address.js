@@ -21,7 +21,7 @@ export function chooserOf(cell) {
 /** Tell whether the reader has run other code in a cell, or in one that it needs. */
 export function isChanged(cell) {
   const number = Number(cell.dataset.cell);
-  return [number, ...lesson.needs[number]].some((one) => document.querySelector(`[data-cell="${one}"][data-changed]`));
+  return [number, ...(lesson.needs[number] ?? [])].some((one) => document.querySelector(`[data-cell="${one}"][data-changed]`));
 }
 
 /** An address holds no code, so the player of changed code has its bare link, as in a notebook. */

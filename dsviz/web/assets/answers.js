@@ -1,12 +1,12 @@
 // The reader's answers, in the browser's storage. Each open page has a Python with a copy of them.
 
-const KEY = "dsviz.answers";
+export const ANSWERS = "dsviz.answers";
 let copy = {};
 
 /** Return the answers of all pages. */
 export function storedAnswers() {
   try {
-    return { ...JSON.parse(localStorage.getItem(KEY)) };
+    return { ...JSON.parse(localStorage.getItem(ANSWERS)) };
   } catch {
     return {}; // storage is switched off, or holds something else
   }
@@ -25,8 +25,8 @@ export function keepAnswers(text) {
     if (JSON.stringify(copy[name]) !== JSON.stringify(now[name])) all[name] = now[name];
   }
   try {
-    localStorage.setItem(KEY, JSON.stringify(all));
-    if (localStorage.getItem(KEY) === null) return false; // the stand-in from theme.js
+    localStorage.setItem(ANSWERS, JSON.stringify(all));
+    if (localStorage.getItem(ANSWERS) === null) return false; // the stand-in from theme.js
   } catch {
     return false;
   }

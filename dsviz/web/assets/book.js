@@ -1,19 +1,41 @@
 // What every page has around its text: progress in the sidebar, search, and printing.
 
-import { onProgress, progress } from "./progress.js";
+import { element } from "./dom.js";
+import { onProgress, passedSteps, progress } from "./progress.js";
 import "./print.js";
 import "./search.js";
+import "./transfer.js";
 
-function showProgress() {
+const labOf = (link) => link.pathname.match(/\/labs\/([^/]+)\/\1(\.html)?$/)?.[1];
+const mark = (link, text, title) => link.append(element("span", "done", text, { title }));
+
+function showLessons() {
   const done = progress();
   for (const link of document.querySelectorAll(".bd-docs-nav a, .front .cards li a")) {
     const share = done[link.pathname.match(/\/course\/([^/]+)\.html$/)?.[1]]?.share;
-    link.querySelector(".done")?.remove();
-    if (!share) continue;
-    const textContent = share === 1 ? "✓" : `${Math.round(share * 100)}%`;
-    const title = share === 1 ? "Done" : `You have completed ${textContent} of this lesson's questions`;
-    link.append(Object.assign(document.createElement("span"), { className: "done", textContent, title }));
+    const percent = `${Math.round(share * 100)}%`;
+    if (share === 1) mark(link, "✓", "Done");
+    else if (share) mark(link, percent, `You have completed ${percent} of this lesson's questions`);
   }
+}
+
+function showLabs() {
+  const passed = passedSteps();
+  for (const link of document.querySelectorAll(".bd-docs-nav a, .bd-article li > a")) {
+    const steps = passed.get(labOf(link)) ?? [];
+    const count = steps.filter(Boolean).length;
+    if (count) mark(link, count === steps.length ? "✓" : `${count}/${steps.length}`, `You have passed ${count} of ${steps.length} steps`);
+  }
+  for (const link of document.querySelectorAll(".page-toc a")) {
+    const step = link.hash.match(/^#step-(\d+)-/)?.[1];
+    if (passed.get(labOf(location))?.[step - 1]) mark(link, "✓", "Passed");
+  }
+}
+
+function showProgress() {
+  for (const old of document.querySelectorAll("a > .done")) old.remove();
+  showLessons();
+  showLabs();
 }
 
 showProgress();

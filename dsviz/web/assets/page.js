@@ -1,28 +1,25 @@
-// A lesson as a page. All text, pictures and first states of the players are there at once. Python
+// A lesson or a lab as a page. All text, pictures and first states of the players are there at once. Python
 // is loaded beside the page when a player or a question comes into view, and does what asks for it.
 
 import { addressed, chooserOf, DAMAGED, playersOf } from "./address.js";
-import { change, restore, reveal, run, showDraft, unfold } from "./cells.js";
+import { allCells, reveal, run, unfold } from "./cells.js";
+import { change, restore, restoreLessonDrafts } from "./editing.js";
 import { startCluster } from "./front.js";
-import { showProblem } from "./notice.js";
+import { showingProblems } from "./notice.js";
 import { onProgress } from "./progress.js";
-import { isStarted, startPython } from "./python.js";
+import { isStarted, lesson, startPython } from "./python.js";
 import { mapPlace, mountStored, prepare, send, showProgress } from "./widgets.js";
 
 const REST_MS = 300;
-const cells = [...document.querySelectorAll(".cell")];
 const crashButton = document.querySelector("button.crash"); // only on the front page
 
-/** Return a listener that does `work`, and says what went wrong. */
-const showingProblems = (work) => async (...given) => {
-  try {
-    await work(...given);
-  } catch (error) {
-    showProblem(error.message);
-  }
-};
-
 const mayLoad = () => isStarted() || !(crashButton || navigator.connection?.saveData);
+
+if (lesson.lab) {
+  if (mayLoad()) showingProblems(startPython)(); // so that the first check does not wait for it
+  await showingProblems(async () => (await import("./lab.js")).startLab())();
+}
+const cells = allCells();
 
 function inView(cell) {
   const { top, bottom } = cell.querySelector(".outputs").getBoundingClientRect();
@@ -42,6 +39,7 @@ async function prepareInView() {
   if (!isStarted()) return;
   await startPython();
   for (const cell of cells) {
+    if (cell.lastRun?.cells) continue; // a learner's code runs only when the learner asks
     if (cell.querySelector(".widget.live") && !cell.contains(mapPlace()) && inView(cell)) await prepare(cell);
   }
 }
@@ -70,7 +68,7 @@ const followAddress = showingProblems(async () => {
   if (Number.isFinite(at)) requestAnimationFrame(() => place.querySelector(".ds-player").player.goTo(at));
 });
 
-const BUTTONS = { run, reveal, restore, change: (cell) => change(cell).focus() };
+const BUTTONS = lesson.lab ? {} : { run, reveal, restore, change: (cell) => change(cell).then(() => cell.editor.focus()) };
 
 document.addEventListener("click", showingProblems(({ target }) => target.matches("button") && BUTTONS[target.className]?.(target.closest(".cell"))));
 
@@ -84,7 +82,7 @@ for (const event of ["pointerdown", "focusin", "click"]) {
 
 // On a phone the text comes first: only the code that teaches is open.
 if (innerWidth < 640) for (const code of document.querySelectorAll(".cell:not(.lab, .teaching) > details")) code.open = false;
-cells.forEach(showDraft);
+if (!lesson.lab) showingProblems(restoreLessonDrafts)();
 
 const watching = new IntersectionObserver(
   (seen) => {

@@ -1,8 +1,15 @@
-// How far the reader is in each lesson. dsviz/web/progress.py lists the questions that count.
+// How far the reader is in each lesson and lab. dsviz/web/progress.py lists the questions that count.
 
 import { storedAnswers } from "./answers.js";
 
 const table = JSON.parse(document.getElementById("progress-table").textContent);
+const steps = JSON.parse(document.getElementById("steps-table").textContent);
+
+/** Return, by lab, whether each of its steps has passed. */
+export function passedSteps() {
+  const answers = storedAnswers();
+  return new Map(Object.entries(steps).map(([slug, names]) => [slug, names.map((name) => answers[name] === true)]));
+}
 
 /** A quiz answer is saved as the ids that were tried. Earlier versions saved their texts. */
 function isRight(saved, [id, ...texts]) {

@@ -1,7 +1,7 @@
 // Widgets in the page: first from their stored state, then joined to their twins in Python.
 // The element that holds one is its place; `data-name` is its cell and its number there: "12.0".
 
-import { addressOf } from "./address.js";
+import { addressOf, chooserOf, playersOf } from "./address.js";
 import { Model } from "./model.js";
 import { showProblem } from "./notice.js";
 import { progress } from "./progress.js";
@@ -61,11 +61,13 @@ export function mountStored(cell) {
 export function prepare(cell) {
   return (cell.prepared ??= (async () => {
     await mountStored(cell);
-    const problem = await ask("prepare", { cell: Number(cell.dataset.cell) });
+    // After a restart, a lab's result is made again from the code that it was first made from.
+    const problem = await ask("prepare", { cell: Number(cell.dataset.cell), cells: cell.lastRun?.cells });
     if (problem) {
       cell.prepared = null; // the reader may mend the code
       throw new Error(problem);
     }
+    for (const [place, link] of cell.interrupted?.splice(0) ?? []) await ask("hear", { name: place.dataset.name, content: { do: "follow", link } });
     for (const place of cell.querySelectorAll(".widget")) place.dataset.prepared = "yes";
   })());
 }
@@ -90,7 +92,24 @@ export async function showComputed(place, { state, link }) {
   place.model.take(state);
 }
 
-listen(({ made, changed, state, gone, new: outputs }) => {
+/** A new Python has none of the widgets. It makes them again when they are needed, and their
+    players return to the what-if runs that they showed. */
+function forgetTwins() {
+  for (const cell of document.querySelectorAll(".cell")) {
+    if (!cell.prepared) continue;
+    cell.prepared = null;
+    const links = chooserOf(cell) ? [] : playersOf(cell).map((place) => [place, currentLink(place)]);
+    cell.interrupted = links.filter(([, link]) => link);
+  }
+}
+
+function currentLink(place) {
+  const { view, active } = place.querySelector(".ds-player")?.player ?? {};
+  return view?.links?.length > 1 ? view.links[active] : null;
+}
+
+listen(({ made, changed, state, gone, new: outputs, restarted }) => {
+  if (restarted) forgetTwins();
   if (made) placeOf(made)?.model.takeIfOther(state);
   if (changed) placeOf(changed)?.model.take(state);
   if (!gone) return;

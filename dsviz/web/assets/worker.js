@@ -5,7 +5,7 @@ import { loadPyodide } from "./pyodide/pyodide.js";
 
 const plainFetch = self.fetch.bind(self);
 
-const LARGE = ["pyodide/pyodide.asm.wasm.gz", "course.zip", "pyodide/python_stdlib.zip"];
+const LARGE = ["pyodide/pyodide.asm.wasm.gz", "course.zip", "pyodide/python_stdlib.zip", "grader.zip"];
 
 /** Fetch a file, and call `onBytes` with the number of bytes that have arrived so far. */
 async function bytesOf(name, onBytes) {
@@ -25,11 +25,13 @@ async function bytesOf(name, onBytes) {
 
 /** Fetch the large files, and tell the page each time another percent of them has arrived. */
 function download(sizes) {
-  const wanted = LARGE.map((name) => sizes[name.split("/").at(-1)]);
+  const sizeOf = (name) => sizes[name.split("/").at(-1)];
+  const names = LARGE.filter(sizeOf); // only a lab has a size for the grader
+  const wanted = names.map(sizeOf);
   const arrived = wanted.map(() => 0);
   const sum = (numbers) => numbers.reduce((total, one) => total + one);
   let told = 0;
-  return LARGE.map((name, i) => bytesOf(name, (count) => {
+  return names.map((name, i) => bytesOf(name, (count) => {
     arrived[i] = Math.min(count, wanted[i]); // the browser may unpack a file as it arrives
     const percent = Math.floor((100 * sum(arrived)) / sum(wanted));
     if (percent > told) self.postMessage({ downloaded: (told = percent) / 100 });
@@ -60,7 +62,7 @@ function wasmFailure() {
 let page;
 
 async function start({ lesson, answers, sizes }) {
-  const [wasm, archive, stdlib] = download(sizes);
+  const [wasm, archive, stdlib, graderArchive] = download(sizes);
   self.fetch = (address, options) => {
     if (String(address).endsWith(".wasm")) return wasm.then(asWasm);
     if (String(address).endsWith("python_stdlib.zip")) return stdlib.then((bytes) => new Response(bytes));
@@ -68,8 +70,8 @@ async function start({ lesson, answers, sizes }) {
   };
   const failure = wasmFailure();
   const loading = loadPyodide({ indexURL: new URL("pyodide/", import.meta.url).href, createPyodideModule });
-  const [python, course] = await Promise.all([Promise.race([loading, failure]), archive, wasm, stdlib]);
-  python.unpackArchive(course, "zip", { extractDir: "/course" });
+  const [python, course, grader] = await Promise.all([Promise.race([loading, failure]), archive, graderArchive, wasm, stdlib]);
+  for (const files of [course, grader].filter(Boolean)) python.unpackArchive(files, "zip", { extractDir: "/course" });
   python.runPython("import sys; sys.path[:0] = ['/course/stand_ins', '/course']");
   const { Page } = python.pyimport("dsviz.web.browser");
   const post = (found) => self.postMessage(plainData(found));
@@ -84,6 +86,7 @@ const WORK = {
   start,
   run: ({ cell, source }) => plainData(page.run(cell, source)),
   prepare: ({ cell }) => page.prepare(cell),
+  open: ({ name, content }) => page._open(name, content),
   hear: ({ name, content }) => page.hear(name, JSON.stringify(content)),
 };
 
@@ -92,9 +95,10 @@ let queue = Promise.resolve();
 self.onmessage = ({ data }) => {
   queue = queue.then(async () => {
     try {
+      if (data.cells) page._update(JSON.stringify(data.cells));
       self.postMessage({ done: data.id, result: await WORK[data.do](data) });
     } catch (error) {
-      self.postMessage({ done: data.id, error: String(error.message ?? error) });
+      self.postMessage({ done: data.id, error: String(error.message ?? error), isFatal: Boolean(error.pyodide_fatal_error) });
     }
   });
 };

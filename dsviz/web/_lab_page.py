@@ -1,0 +1,56 @@
+"""A lab as a page. assets/lab.js adds the editors and the buttons of its cells."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+from dsviz.grading.submission import MAX_BYTES
+from dsviz.web.pages import Cell, Lesson, _anchor, _for_print, _source, coloured
+
+_BUTTONS = (
+    '<p class="notebook-buttons"><button type="button" class="download">Download the notebook'
+    '</button> <button type="button" class="open">Open a notebook</button></p>'
+)
+_ABOUT = (
+    '<div class="about-lab"><p class="told">Solve this lab right here: your code is saved in this '
+    "browser as you type, and a check runs the cells that it needs. You can also "
+    f'<a href="../index.html#solving-a-lab">use JupyterLab</a>.</p>{_BUTTONS}</div>'
+)
+_GRADE_IN_JUPYTER = re.compile(r"Save the notebook, then run `!(.+?)` in a new cell to see")
+_GRADE_FROM_PAGE = (
+    r"Download the notebook, and submit that file. Once you have "
+    r"[installed the course](../index.html#solving-a-lab), run `\1` to see"
+)
+
+
+class LabPage(Lesson):
+    """Only the opening run is part of the page. All other output comes from the learner's code."""
+
+    def __init__(self, notebook: Path) -> None:
+        super().__init__(notebook)
+        self.files[notebook.name] = notebook.read_bytes()
+        self._notebook = json.loads(self.files[notebook.name])
+
+    def body(self) -> str:
+        return super().body().replace("</h1>", f"</h1>{_ABOUT}", 1)
+
+    def data(self) -> dict[str, Any]:
+        return super().data() | {"lab": {"notebook": self._notebook, "maxBytes": MAX_BYTES}}
+
+    def _text_cell(self, cell: Cell) -> str:
+        text, submits = _GRADE_IN_JUPYTER.subn(_GRADE_FROM_PAGE, _source(cell))
+        heading, _, rest = text.partition("\n")
+        source = f"{heading}\n\n{_BUTTONS}\n{rest}" if submits else text
+        return super()._text_cell(cell | {"source": source})
+
+    def _code_cell(self, cell: Cell, number: int) -> str:
+        opened = "" if cell["metadata"].get("jupyter", {}).get("source_hidden") else " open"
+        code = f"<details{opened}><summary>Code</summary>{coloured(_source(cell))}</details>"
+        shown = self._run(number, "widget") if _source(cell).endswith("lab.demo()") else []
+        outputs = "".join(f"<div {self._alive(widget)}></div>" for widget in shown)
+        outputs += _for_print(self._missing_stills(shown, []))
+        marks = f'class="cell lab" id="{_anchor(cell)}" data-cell="{number}"'
+        return f'<section {marks}>{code}<div class="outputs">{outputs}</div></section>'

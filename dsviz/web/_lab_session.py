@@ -1,0 +1,109 @@
+"""Runs the cells of a lab in a page, where a check always sees the code that is in the editors."""
+
+from __future__ import annotations
+
+import keyword
+import re
+import sys
+from collections.abc import Callable, Sequence
+from types import ModuleType
+from typing import Any, NamedTuple
+
+from dsviz import lesson
+from dsviz._lab_notebook import _frontend
+from dsviz.grading._lab_versions import class_names
+from dsviz.grading.magics import python_of
+from dsviz.grading.syntax import NOT_PYTHON, tree
+from dsviz.web.needs import needs
+from dsviz.web.session import Output, Session
+
+_ASSIGNED = re.compile(r"^(\w+) *=", re.MULTILINE)
+
+
+class PageCell(NamedTuple):
+    """A code cell. Its `number` stays the same when the learner adds a cell above it."""
+
+    number: int
+    id: str
+    source: str
+
+
+class LabSession(Session):
+    """Before a cell runs, so do the cells that it needs, unless they are up to date."""
+
+    def __init__(self, cells: Sequence[str], needs: Sequence[Sequence[int]]) -> None:
+        super().__init__(cells, needs)
+        self._module = ModuleType("__main__")
+        vars(self._module).update(self.names)
+        self.names = vars(self._module)
+        self._page = [PageCell(number, "", source) for number, source in enumerate(cells)]
+        self._history: dict[int, tuple[int, str]] = {}  # execution count and source, by number
+        self._count = 0
+
+    def install(self, show_progress: Callable[[int, int], None]) -> None:
+        """Become the notebook of this process, in which `check` finds the cells and classes."""
+        sys.modules["__main__"] = self._module
+        lesson._notebook = _History(self)  # type: ignore[assignment]
+        _frontend.display, _frontend.show_progress = self.display, show_progress
+
+    def update(self, page: Sequence[PageCell]) -> None:
+        """Take the cells as they are now. From the first one that changed, all are out of date."""
+        page = [cell._replace(source=python_of(cell.source)) for cell in page]
+        unchanged = set()
+        for old, new in zip(self._page, page, strict=False):
+            if (old.number, old.source) != (new.number, new.source):
+                break
+            unchanged.add(new.number)
+        self.ran &= unchanged
+        self._page = page
+        sources = {cell.number: cell.source for cell in page}
+        self.cells = [sources.get(number, "") for number in range(max(sources) + 1)]
+
+    def run(self, number: int, source: str | None = None) -> list[Output]:
+        """Run a cell as the last `update` gave it, and return what it shows."""
+        self.needs = [[]] * len(self.cells)
+        self.needs[number] = self._needed_by(number)
+        return super().run(number)
+
+    def _needed_by(self, number: int) -> list[int]:
+        place = [cell.number for cell in self._page].index(number)
+        *above, own = (_parsable(cell.source) for cell in self._page[: place + 1])
+        # Listing the cells twice lets a method use a helper that is defined below its class.
+        found = {index % place for index in needs([*above, *above, own])[-1]}
+        return [self._page[index].number for index in sorted(found)]
+
+    def _execute(self, number: int, source: str) -> list[Output]:
+        self._count += 1
+        self._history[number] = self._count, source
+        self._edited.add(number)
+        return super()._execute(number, source)
+
+
+class _History:
+    """Stands in for `dsviz.widgets.notebook.Notebook`."""
+
+    def __init__(self, session: LabSession) -> None:
+        self._session = session
+
+    def cells(self) -> list[dict[str, Any]]:
+        """Return the cells that have run, as they were then."""
+        history = self._session._history
+        ran = ((one.id, *history[one.number]) for one in self._session._page if one.number in history)
+        return [
+            {"cell_type": "code", "id": id, "execution_count": count, "source": source}
+            for id, count, source in ran
+        ]
+
+
+def _parsable(source: str) -> str:
+    """Return a cell or, if it has a syntax error, code that defines the names it was meant to."""
+    try:
+        tree(source)
+    except NOT_PYTHON:
+        names = (*class_names(source), *_ASSIGNED.findall(source))
+        return "\n".join(f"{name} = None" for name in names if _is_name(name))
+    return source
+
+
+def _is_name(word: str) -> bool:
+    return word.isidentifier() and not keyword.iskeyword(word)

@@ -1,0 +1,100 @@
+"""Reads a notebook that a learner opens on a lab's page. Nothing in it is executed."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any
+
+from dsviz.errors import DsvizError
+from dsviz.grading._lab_versions import class_names
+from dsviz.grading.lab import Lab
+from dsviz.grading.submission import (
+    _dict,
+    _in_its_version,
+    _lab_of,
+    grade_id,
+    notebook_of,
+    source_of,
+)
+
+Cell = dict[str, Any]
+
+MAX_CELLS = 1000
+_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")  # what the notebook format allows
+
+
+def opened(content: bytes, name: str, page: dict[str, Any]) -> dict[str, Any]:
+    """Return the learner's work in a file, for the page that shows the notebook `page`.
+
+    That is `answers` by cell id, and the `added` cells. A notebook of version 1 has other steps
+    than the page, so it is returned whole, as `older`. Raises DsvizError for any other file.
+    """
+    path = Path(name)
+    try:
+        notebook = notebook_of(content, path)
+    except ImportError:  # of nbformat, which a page does not have
+        raise DsvizError(f"{name} uses notebook format 3; save it again in JupyterLab") from None
+    if len(notebook["cells"]) > MAX_CELLS:
+        raise DsvizError(f"{name} has more than {MAX_CELLS:,} cells; delete some in JupyterLab")
+    lab = _lab_of(notebook, path)
+    if lab.slug != page["metadata"]["dsviz"]["lab"]:
+        raise DsvizError(f"{name} belongs to lab {lab.slug}; open it on the page of that lab")
+    if _in_its_version(notebook, lab)._guide is None:
+        return {"older": _without_outputs(notebook)}
+    return _work(notebook["cells"], page["cells"], lab)
+
+
+def is_editable(cell: Cell) -> bool:
+    """Whether a cell is code that the learner may change."""
+    locked = _dict(cell.get("metadata")).get("editable") is False
+    return cell.get("cell_type") == "code" and not locked
+
+
+def _work(cells: Sequence[Cell], page: Sequence[Cell], lab: Lab) -> dict[str, Any]:
+    left = {cell["id"]: cell for cell in page}
+    named = {_id_among(cell, left) for cell in cells}
+    answers, added, previous = {}, [], page[0]["id"]
+    for cell in cells:
+        source, is_code = source_of(cell), cell.get("cell_type") == "code"
+        unnamed = {id: one for id, one in left.items() if id not in named}
+        id = _id_among(cell, left) or _recognized(source, is_code, unnamed, lab)
+        if id is not None:
+            previous = id
+            if is_editable(left.pop(id)):
+                answers[id] = source
+        elif source.strip() and (is_editable(cell) or not is_code):
+            kind = "code" if is_code else "markdown"
+            added.append({"type": kind, "after": previous, "source": source})
+    return {"answers": answers, "added": added}
+
+
+def _id_among(cell: Cell, page: dict[str, Cell]) -> str | None:
+    id = grade_id(cell, page) or cell.get("id")
+    same = isinstance(id, str) and id in page and page[id]["cell_type"] == cell.get("cell_type")
+    return id if same else None
+
+
+def _recognized(source: str, is_code: bool, page: dict[str, Cell], lab: Lab) -> str | None:
+    """Return the page's cell for one that has lost its id, by its text or by what it defines."""
+    ids = [id for id, cell in page.items() if source_of(cell).strip() == source.strip()]
+    if is_code:
+        ids += [lab.classes.get(name, "") for name in class_names(source)]
+        ids += [one.cell for one in lab.questions if re.search(rf"(?m)^{one.variable}\b", source)]
+    return next((id for id in ids if id in page), None)
+
+
+def _without_outputs(notebook: dict[str, Any]) -> dict[str, Any]:
+    cells: dict[str, Cell] = {}
+    for number, cell in enumerate(notebook["cells"]):
+        id = cell.get("id")
+        if not isinstance(id, str) or not _ID.fullmatch(id) or id in cells:
+            id = f"opened-{number}"
+        kept = {"id": id, "metadata": _dict(cell.get("metadata")), "source": source_of(cell)}
+        if cell.get("cell_type") == "code":
+            cells[id] = {"cell_type": "code", **kept, "execution_count": None, "outputs": []}
+        else:
+            cells[id] = {"cell_type": "markdown", **kept}
+    metadata = {key: one for key, one in _dict(notebook.get("metadata")).items() if key != "widgets"}
+    return {"cells": [*cells.values()], "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}
