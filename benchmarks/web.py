@@ -1,14 +1,18 @@
-"""The web edition: how soon each lesson's text is there, and how soon its first player answers.
+"""The web edition: how soon a lesson's text and first player are there, and how long checks take.
 
 ``make site`` builds what is measured. It is served from this machine, and each lesson is opened
 with an empty cache in a headless browser. Text counts from the start of the navigation to the first
 paint. A click counts as in `benchmarks.player`, until the new run is painted; each crashes a node
 at another moment, these are spread over the run, and the very first click is among them.
+
+Each lab is opened in the same way and given its solution. A check counts from the click on *Run*
+until its result is there. The first one also loads the lab's grader.
 """
 
 from __future__ import annotations
 
 import threading
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -17,11 +21,13 @@ from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from statistics import median
 from typing import Any
 
+from benchmarks.lab_page import LabPage, checks_of, solution_of
 from benchmarks.player import ROOT, _chromium, _missing
 from benchmarks.table import Row, reaching
 
 SITE = ROOT / "build" / "site"
 TEXT_MS, CLICK_MS = 1000, 100
+STEP_S, COMPLETE_S = 5, 20
 MOMENTS = (0.5, 0.1, 0.9, 0.3, 0.7)  # shares of the run
 
 FIRST_PAINT = "performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
@@ -59,16 +65,39 @@ class Visit:
 
 
 def web(quick: bool) -> list[Row]:
-    """Return two rows for each lesson; without a site or a browser one row that says so."""
+    """Return two rows for each lesson and lab; without a site or a browser one row that says so."""
     lessons = [page.stem for page in sorted(SITE.glob("course/*.html")) if page.stem[:2] != "00"]
-    why = _missing() if lessons else "there is no site yet: make site"
+    labs = [page.stem for page in sorted(SITE.glob("labs/*/*.html"))]
+    why = _missing() if lessons or labs else "there is no site yet: make site"
     if why:
         return [Row("web edition", "ms", None, goal=f"≤ {CLICK_MS}", note=why)]
     rows = []
     with served() as site, _chromium() as browser:
         for lesson in lessons[:1] if quick else lessons:
             rows += _rows(lesson, visit(browser, f"{site}/course/{lesson}.html"))
+        for lab in labs[:1] if quick else labs:
+            rows += _lab_rows(browser, site, lab)
     return rows
+
+
+def _lab_rows(browser: Any, site: str, slug: str) -> list[Row]:
+    with browser.new_context(viewport={"width": 1200, "height": 900}) as context:
+        started = time.perf_counter()
+        lab = LabPage(context.new_page(), site, slug)
+        lab.open(solution_of(slug))
+        seconds, first_pass = {}, 0.0
+        for check in checks_of(slug):
+            seconds[check] = lab.run(check)
+            if lab.status(check) != "passed":
+                raise RuntimeError(f"the solution of lab {slug} does not pass {check} on its page")
+            first_pass = first_pass or time.perf_counter() - started
+    complete = seconds.pop("check-all")
+    slowest = max(seconds, key=seconds.__getitem__)
+    note = f"{slowest}; the first check passes {first_pass:.1f} s after the page is opened"
+    return [
+        reaching(f"web: lab {slug}, slowest step", "s", seconds[slowest], "≤", STEP_S, note),
+        reaching(f"web: lab {slug}, complete check", "s", complete, "≤", COMPLETE_S, ""),
+    ]
 
 
 def visit(browser: Any, address: str, width: int = 1200) -> Visit:

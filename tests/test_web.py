@@ -14,13 +14,14 @@ from dsviz.content import concepts, terms
 from dsviz.draw.export import PLAYER_STYLES
 from dsviz.errors import DsvizError
 from dsviz.web import front_cluster
+from dsviz.web._lab_page import LabPage
 from dsviz.web.app import ROOT, _files
 from dsviz.web.contents import labs_page
 from dsviz.web.front import SEED
 from dsviz.web.glossary import glossary_page
 from dsviz.web.needs import needs
 from dsviz.web.outline import page_of
-from dsviz.web.pages import MARKED, Lesson, cells_of, coloured, prose
+from dsviz.web.pages import cells_of, coloured, prose
 from dsviz.web.review import sheet
 from dsviz.web.session import Session
 
@@ -69,6 +70,9 @@ def session():
         ("a + 41", "text", "42"),
         ("b", "error", "This cell depends on an earlier one, which failed"),
         ("a\nprint(", "error", "Line 2: '(' was never closed"),
+        ("c = a\nc.nope", "error", "Line 2: c.nope\nAttributeError"),
+        ("!pip install x", "error", "Line 1: commands that start with ! or % need JupyterLab"),
+        ("raise SystemExit", "error", "Line 1: raise SystemExit"),
         ("import nowhere", "error", "Cannot import nowhere in the browser"),
     ],
 )
@@ -85,16 +89,16 @@ def test_a_file_is_offered_by_the_cell_that_wrote_it(session):
 
 
 @pytest.mark.parametrize("lab", sorted(ROOT.glob("labs/[!.]*/*.ipynb")), ids=lambda lab: lab.stem)
-def test_a_lab_shows_recorded_marks_and_no_solution(lab):
-    body = Lesson(lab).body()
-    assert MARKED in body
-    assert "Passed all" in body
-    assert "BEGIN SOLUTION" not in body
+def test_a_labs_page_does_not_ask_for_a_shell_command_in_a_cell(lab):
+    page = LabPage(lab)
+    text = "".join(page._text_cell(one) for one in page.cells if one["cell_type"] == "markdown")
+    assert "Download the notebook, and submit that file" in text
+    assert "!python" not in text
 
 
 def test_a_labs_diagram_is_a_list_and_its_link_reaches_the_reference():
     first, raft = (
-        Lesson(ROOT / "labs" / slug / f"{slug}.ipynb").body()
+        LabPage(ROOT / "labs" / slug / f"{slug}.ipynb").body()
         for slug in ("00-your-first-node", "11-consensus")
     )
     assert "<li>s1 → s2: <code>request_vote(term=1)</code></li>" in raft

@@ -83,7 +83,9 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
         if outcome is None:
             # Finding the cause takes seconds, so it waits until the learner asks.
             known = cells or defining_cells(lab, classes.values())
-            marks = practice._marks(lab, work, step, known, failures.append, _frontend.show_progress)
+            marks = practice._marks(
+                lab, work, step, known, failures.append, _frontend.show_progress
+            )
             outcome = _outcome(lab, work, current, marks, cells)
             player = _player(lab, step, classes, marks)
     except DsvizError as error:

@@ -84,7 +84,7 @@ class Disk:
         self._change("truncate", name, length)
 
     def rename(self, name: str, new: str) -> None:
-        """Give file `name` another name, replacing what had it. Not durable before a sync.
+        """Rename file `name`, replacing any file named `new`. Not durable before a sync.
 
         Raises DsvizError when there is no such file.
         """

@@ -99,12 +99,12 @@ class Node:
 
     @property
     def now(self) -> float:
-        """The node's own clock in ms: true time unless a fault skews it."""
+        """The node's own clock in ms: the true time, unless a fault skews it."""
         return self._slot.clock.at(self._kernel.handler_time())
 
     @property
     def random(self) -> Random:
-        """A random stream of this node's own: the same for the same seed."""
+        """This node's random number generator, which the run's seed determines."""
         return self._slot.random()
 
     @property
@@ -118,7 +118,7 @@ class Node:
         """Called at boot and after every restart."""
 
     def send(self, dst: str, kind: str, /, **body: Any) -> None:
-        """Send a message. It may be lost, late or twice; no answer tells nothing."""
+        """Send a message. The network may lose, delay or duplicate it."""
         self._post(dst, kind, body, None)
 
     def reply(self, msg: Message, kind: str, /, **body: Any) -> None:
@@ -148,11 +148,11 @@ class Node:
         self._kernel.set_timer(self._slot, name, ms, data)
 
     def cancel_timer(self, name: str, /, **data: Any) -> None:
-        """Forget the timer `name` with these data; without data, every timer of that name."""
+        """Cancel the timer `name` with this data or, without data, every timer of that name."""
         self._kernel.cancel_timer(self._slot, name, data)
 
     def log(self, text: str) -> None:
-        """Note something in the trace, for whoever reads it."""
+        """Add a line of text to the trace, for debugging."""
         self._kernel.effect(self._slot, "log", str(text))
 
     def __repr__(self) -> str:

@@ -35,7 +35,8 @@ def _members(owner: type, names: Iterable[str]) -> list[dict[str, str]]:
     for name in names:
         member = getattr(owner, name, None)
         about = _WITHOUT_DOCSTRING.get(name) or inspect.getdoc(member) or ""
-        option = {"label": name, "info": " ".join(about.partition("\n\n")[0].split())}
+        summary = " ".join(about.partition("\n\n")[0].replace("`", "").split())
+        option = {"label": name, "info": summary[:1].upper() + summary[1:]}
         found.append(option | ({"detail": _parameters(member)} if callable(member) else {}))
     return found
 

@@ -88,7 +88,9 @@ class _History:
     def cells(self) -> list[dict[str, Any]]:
         """Return the cells that have run, as they were then."""
         history = self._session._history
-        ran = ((one.id, *history[one.number]) for one in self._session._page if one.number in history)
+        ran = (
+            (one.id, *history[one.number]) for one in self._session._page if one.number in history
+        )
         return [
             {"cell_type": "code", "id": id, "execution_count": count, "source": source}
             for id, count, source in ran

@@ -96,5 +96,7 @@ def _without_outputs(notebook: dict[str, Any]) -> dict[str, Any]:
             cells[id] = {"cell_type": "code", **kept, "execution_count": None, "outputs": []}
         else:
             cells[id] = {"cell_type": "markdown", **kept}
-    metadata = {key: one for key, one in _dict(notebook.get("metadata")).items() if key != "widgets"}
+    metadata = {
+        key: one for key, one in _dict(notebook.get("metadata")).items() if key != "widgets"
+    }
     return {"cells": [*cells.values()], "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}

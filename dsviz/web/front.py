@@ -26,8 +26,9 @@ Learn distributed systems by breaking them. These three servers keep copies of o
 with the crown is their leader.
 
 <p class="hero"><button type="button" class="crash" data-times="{",".join(map(str, CRASH_TIMES))}"
-disabled>Crash the leader</button> <a class="first-lab" href="labs/{FIRST_LAB}/{FIRST_LAB}.html">Start
-here: write your first node</a> <a href="course/00-start-here.html">Read about the course</a></p>
+disabled>Crash the leader</button>
+<a class="first-lab" href="labs/{FIRST_LAB}/{FIRST_LAB}.html">Start here: write your first node</a>
+<a href="course/00-start-here.html">Read about the course</a></p>
 """
 
 CLUSTER = f"""from dsviz import Player

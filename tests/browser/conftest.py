@@ -138,7 +138,9 @@ def chromium() -> Iterator[Any]:
         pytest.skip("no browser tests: no Chromium here; apt install chromium (or brew, dnf …)")
     flags = [*CHROMIUM_FLAGS, "--no-sandbox"] if _is_root() else CHROMIUM_FLAGS
     with playwright.sync_playwright() as started:
-        browser = started.chromium.launch(executable_path=program, args=[*flags, QUICK_WASM])
+        options = {"executable_path": program, "args": [*flags, QUICK_WASM]}
+        browser = started.chromium.launch(**options)
+        browser.playwright, browser.launch_options = started, options  # to launch other browsers
         yield browser
         browser.close()
 

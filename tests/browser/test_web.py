@@ -3,18 +3,12 @@
 import gzip
 import io
 import json
-import shutil
-import subprocess
-import sys
-import threading
-import zipfile
-from functools import partial
-from http.server import SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import pytest
 from browser_support import Watched
 from PIL import Image
+from web_support import QuietServer, build_site, served
 
 from dsviz import Crash
 from dsviz.answers import current
@@ -39,7 +33,7 @@ DAMAGED = {
 }
 
 
-class AwkwardServer(SimpleHTTPRequestHandler):
+class AwkwardServer(QuietServer):
     """Knows no .mjs, as nginx. Below /declared/ it says that .gz is compressed, as some do; below
     /lacking/ it has none. Below the names in DAMAGED it serves one wrong file with status 200."""
 
@@ -69,29 +63,15 @@ class AwkwardServer(SimpleHTTPRequestHandler):
             self.send_header("Content-Encoding", "gzip")
         super().end_headers()
 
-    def log_message(self, *_):
-        """Say nothing of each file that is served."""
-
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    """Build five lessons, the games and a lab, and serve them."""
-    if not shutil.which("npm") and not list((ROOT / "build").glob("pyodide-*.tgz")):
-        pytest.skip("npm is not installed, so Pyodide can't be fetched: no web edition")
+    """Build five lessons and the games, and serve them."""
     folder = tmp_path_factory.mktemp("site")
-    command = [
-        sys.executable,
-        "-m",
-        "dsviz.web",
-        str(folder),
-        *(f"course/{one}" for one in (*LESSONS, *SEARCHED, GAME, ADVERSARY, PRACTICE)),
-        "labs/04-quorum",
-    ]
-    subprocess.run(command, cwd=ROOT, check=True, timeout=280)
-    with ThreadingHTTPServer(("127.0.0.1", 0), partial(AwkwardServer, directory=folder)) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield f"http://127.0.0.1:{server.server_port}"
-        server.shutdown()
+    pages = (*LESSONS, *SEARCHED, GAME, ADVERSARY, PRACTICE)
+    build_site(folder, *(f"course/{one}" for one in pages))
+    with served(folder, AwkwardServer) as address:
+        yield address
 
 
 @pytest.fixture
@@ -127,10 +107,10 @@ def cell(page, text):
 def run_instead(page, code):
     """Run code in the place of the first cell, and return that."""
     place = page.locator(".cell").first
-    if not place.locator("textarea").count():
+    if not place.get_by_role("textbox").count():
         place.locator("details").evaluate("code => { code.open = true; }")
         place.get_by_role("button", name="Change the code").click()
-    place.locator("textarea").fill(code)
+    place.get_by_role("textbox").fill(code)
     place.get_by_role("button", name="Run").click()
     return place
 
@@ -286,8 +266,14 @@ def test_python_runs_in_a_browser_without_storage_and_idle_callbacks(read):
 
 
 def test_code_is_changed_and_run_also_where_the_server_declares_gzip(read):
-    page = read("05-idempotence", below="/declared")
+    page, asked = read("05-idempotence", below="/declared"), []
+    page.on("request", lambda one: asked.append(one.url.rpartition("/")[2]))
+    page.reload()
     run_instead(page, "print(6 * 7)").locator("pre.text", has_text="42").wait_for()
+    assert "course.zip" in asked
+    assert "grader.zip" not in asked
+    marked = run_instead(page, "a = 1\nb = a / 0").locator(".error-line")
+    assert marked.inner_text() == "b = a / 0"
 
 
 def test_a_recording_is_shown_although_code_above_it_was_changed(read):
@@ -307,15 +293,46 @@ def test_python_that_cannot_be_loaded_is_said(site, chromium, problem):
         page.locator("#python", has_text="reload the page").wait_for()
 
 
-def test_a_long_run_is_stopped_and_its_code_kept(read):
-    page, code = read("05-idempotence"), "import time\ntime.sleep(20)"
+def test_a_long_run_is_stopped_without_losing_code_or_what_if_runs(read):
+    page, code = read("04-quorum"), "import time\ntime.sleep(60)"
+    watch = page.locator("#cell-e2-watch")
+    watch.get_by_role("button", name="Show what happens").click()
+    player = inspected(watch)
+    player.button("+ what if").click()
+    player.root.get_by_role("tab", name="what-if 1").wait_for()
+    page.evaluate("self.isSamePage = true")
     place = run_instead(page, code)
-    page.get_by_role("button", name="Stop").click()
+    page.get_by_role("button", name="Stop", exact=True).click()
+    place.get_by_text("You stopped the cell under “").wait_for()
+    player.button("+ what if").click()
+    player.root.get_by_role("tab", name="what-if 2").wait_for()
+    assert page.evaluate("self.isSamePage")
+    page.reload()
     place.get_by_text("Your edits were restored").wait_for()
-    assert place.locator("textarea").input_value() == code
+    assert place.evaluate("cell => cell.editor.text") == code
     place.get_by_role("button", name="Restore the original code").click()
     place.get_by_text("Your edits were restored").wait_for(state="hidden")
-    assert "from dsviz import" in place.locator("textarea").input_value()
+    assert "from dsviz import" in place.get_by_role("textbox").inner_text()
+
+
+def test_drafts_of_an_earlier_release_are_kept(read):
+    page, asked = read("04-quorum"), []
+    without_python(page)
+    page.on("request", lambda one: asked.append(one.url))
+    page.reload()
+    assert not [url for url in asked if "codemirror" in url]
+    first = page.locator(".cell").first
+    page.evaluate(
+        """id => {
+            sessionStorage.setItem(`dsviz.code ${location.pathname} ${id}`, "in_a_tab = 1");
+            localStorage.setItem("dsviz.draft course/04-quorum gone", '{"source": "<b>old</b>"}');
+        }""",
+        first.get_attribute("id"),
+    )
+    page.reload()
+    assert first.get_by_role("textbox").inner_text() == "in_a_tab = 1"
+    assert page.locator(".leftover pre").inner_text() == "<b>old</b>"
+    assert "in_a_tab" in page.evaluate("Object.values(localStorage).join()")
 
 
 def test_a_phase_diagram_opens_the_run_of_a_cell(read):
@@ -599,19 +616,3 @@ def test_a_dark_figure_has_the_background_of_the_page(read, site, path):
     edge = {"x": box["x"] - 4, "y": box["y"] + 8, "width": 7, "height": 1}
     pixels = Image.open(io.BytesIO(page.screenshot(clip=edge))).convert("RGB")
     assert pixels.getpixel((6, 0)) == pytest.approx(pixels.getpixel((0, 0)), abs=1)
-
-
-def test_a_lab_leads_to_its_notebook_and_to_a_package_that_runs_it(read, site):
-    page, lab = read("03-failover"), "labs/04-quorum/04-quorum"
-    page.goto(f"{site}/{lab}.html")
-    with page.expect_download(timeout=10_000) as notebook:
-        page.get_by_role("link", name="download this notebook").click(timeout=5000)
-    assert notebook.value.path().read_bytes() == (ROOT / f"{lab}.ipynb").read_bytes()
-    page.get_by_role("link", name="install the course").click()
-    with page.expect_download() as package:
-        page.get_by_role("link", name="Download the course").click()
-    name = package.value.suggested_filename
-    assert f'pip install "./{name}"' in page.get_by_role("article").inner_text()
-    with zipfile.ZipFile(package.value.path()) as wheel:
-        assert f"dsviz/notebooks/{lab}.ipynb" in wheel.namelist()
-        assert not [one for one in wheel.namelist() if "/solutions/" in one]

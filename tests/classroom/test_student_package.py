@@ -3,7 +3,9 @@
 import ast
 import base64
 import csv
+import gzip
 import hashlib
+import html
 import io
 import json
 import math
@@ -18,6 +20,7 @@ from zipfile import ZipFile
 
 import pytest
 from labtools import ROOT, answers
+from web_support import build_site
 
 from dsviz import __version__, shipped
 from dsviz.errors import DsvizError
@@ -277,6 +280,42 @@ def test_remarks_on_wrong_answers_can_be_read_only_in_the_full_package(student, 
 def test_archives_hold_only_what_the_labs_give(student):
     assert {name.rpartition("/")[2] for name in student if ".zip/" in name} == {"given"}
     assert not [name for name in student if re.search("solutions/|__pycache__|checkpoints/", name)]
+
+
+def site_texts(folder):
+    """Return the text of what a site has about dsviz: pages, states, archives and search index."""
+    texts = {}
+    for path in folder.rglob("*.*"):
+        name, theirs = path.relative_to(folder).as_posix(), {"_static", "pyodide"} & {*path.parts}
+        if path.is_dir() or theirs or path.suffix in (".png", ".pagefind", ".pf_index", ".pf_meta"):
+            continue
+        data = path.read_bytes()
+        if path.suffix == ".html":
+            page = data.decode()
+            embedded = re.findall(r'application/json"[^>]*>(.*?)</script>', page)
+            strings = strings_in([json.loads(one) for one in embedded])
+            data = "\n".join([html.unescape(re.sub("<[^>]+>", "", page)), *strings]).encode()
+        elif path.suffix == ".json":
+            data = "\n".join(strings_in(json.loads(data))).encode()
+        texts |= texts_of(name, gzip.decompress(data) if path.suffix == ".pf_fragment" else data)
+    return texts
+
+
+@pytest.mark.parametrize("labs", ["labs/05", pytest.param("labs/", marks=pytest.mark.slow)])
+def test_a_site_for_a_class_has_no_more_than_the_student_package(tmp_path, labs):
+    build_site(tmp_path, "--class", labs)
+    texts = site_texts(tmp_path)
+    assert "app/grader.zip/dsviz/concepts/consensus/cells.zip/given" in texts
+    assert {place[:2] for place in copies(texts)} <= {place[:2] for place in TAUGHT}
+    assert answers_in(texts) == set()
+    assert not [name for name in texts if "withdrawn/" in name]
+    assert {name.rpartition("/")[2] for name in texts if re.search("/cells.*zip/", name)} == {
+        "given"
+    }
+    everything = "\n".join(texts.values())
+    for step in (step for lab in LABS.values() for step in lab._guide.steps):
+        assert step.hints[2] not in everything
+        assert json.dumps(step.hints[2], ensure_ascii=False) not in everything
 
 
 def test_labs_have_no_stored_outputs(site):

@@ -55,6 +55,8 @@ export class Editor {
         // Nothing is selected at first, so that Enter at the end of a line starts a new one.
         cm.autocompletion({ override: [(context) => completeAttribute(context, pageCode)], selectOnOpen: false, icons: false, interactionDelay: 0 }),
         errorLines,
+        // CodeMirror's own rule gives two seconds, and none if Esc has closed the completions.
+        cm.EditorView.domEventObservers({ keydown: ({ key }, view) => key === "Escape" && view.setTabFocusMode(60_000) }),
         cm.EditorView.contentAttributes.of({ "aria-label": label, "aria-description": KEYS }),
         cm.EditorView.updateListener.of(({ docChanged }) => docChanged && this.#isTyping && onEdit()),
       ],

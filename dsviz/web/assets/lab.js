@@ -39,6 +39,9 @@ async function runAndCheck(cell, check) {
   if (!(await run(cell))) return check?.querySelector(".outputs").classList.add("outdated");
   if (!check) return (ran.textContent = cell.querySelector(".outputs").firstChild ? "" : "Done.");
   await run(check);
+  const { top, bottom } = cell.getBoundingClientRect();
+  const isStillHere = bottom > 0 && top < innerHeight;
+  if (isStillHere) check.querySelector(".outputs > *")?.scrollIntoView({ block: "nearest" });
 }
 
 function reset(cell) {

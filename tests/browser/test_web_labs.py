@@ -1,0 +1,395 @@
+"""Labs in the web edition: typed, checked, saved, stopped, downloaded and opened in a browser."""
+
+import json
+import re
+import shutil
+import subprocess
+import sys
+import textwrap
+import zipfile
+
+import labtools
+import nbformat
+import pytest
+import version1
+from browser_support import Watched
+from web_support import ROOT, build_site, code_in, served, type_over
+
+from benchmarks.lab_page import LabPage, checks_of, solution_of
+from dsviz._steps import FIRST_LAB, steps_of
+from dsviz.grading.grade import grade
+from dsviz.grading.lab import all_labs
+from dsviz.grading.submission import read_submission
+
+SAMPLE = "04-quorum"
+SOLVED = read_submission(solution_of(FIRST_LAB)).cells
+PLACEHOLDER = "raise NotImplementedError"
+BLOCK = re.compile(r"### BEGIN SOLUTION\n(.*?)\n *### END SOLUTION", re.DOTALL)
+VERDICT = ("title", "sentences", "rows", "details", "note")
+
+#: Runs a notebook's code in IPython up to its complete check, and prints that check's outcome.
+IN_IPYTHON = """
+import json, sys
+from IPython import InteractiveShell
+shell, shown = InteractiveShell.instance(), []
+shell.display_formatter.active_types = ["text/plain"]
+from dsviz._lab_notebook import _frontend
+_frontend.display = shown.append
+for cell in json.load(open(sys.argv[1], encoding="utf-8"))["cells"]:
+    skipped = cell["id"].startswith(("check-", "break-")) and cell["id"] != "check-all"
+    if cell["cell_type"] == "code" and not skipped and not shown:
+        code = "".join(cell["source"]) + ";" * (cell["id"] in ("set-up", "check-all"))
+        shell.run_cell(code, store_history=True, cell_id=cell["id"]).raise_error()
+print(json.dumps(shown[0].outcome._asdict()))
+"""
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    """Serve two labs below a path, as GitHub Pages does."""
+    folder = tmp_path_factory.mktemp("labs")
+    build_site(folder / "course-site", f"labs/{FIRST_LAB}", f"labs/{SAMPLE}")
+    with served(folder) as address:
+        yield f"{address}/course-site"
+
+
+@pytest.fixture(scope="module")
+def whole_site(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("all-labs")
+    build_site(folder, "labs/")
+    with served(folder) as address:
+        yield address
+
+
+@pytest.fixture
+def context(chromium):
+    """A browser profile that asks nothing of another host."""
+    asked, errors = [], []
+    with chromium.new_context(viewport={"width": 1280, "height": 900}) as made:
+        made.on("request", lambda one: asked.append(one.url))
+        made.on("weberror", lambda one: errors.append(str(one.error)))
+        yield made
+    assert not errors
+    assert [url for url in asked if not url.startswith(("http://127.0.0.1:", "blob:"))] == []
+
+
+def without_python(context):
+    context.route("**/worker.js", lambda route: route.fulfill(content_type="text/javascript"))
+
+
+def answer_dialog(page, accept):
+    """Answer the page's next question, and return a list that will hold its text."""
+    asked = []
+
+    def answer(dialog):
+        asked.append(dialog.message)
+        dialog.accept() if accept else dialog.dismiss()
+
+    page.once("dialog", answer)
+    return asked
+
+
+def type_step(lab, step):
+    cell = lab.cell(step.id)
+    for block in BLOCK.findall(SOLVED[step.id]):
+        type_over(cell, PLACEHOLDER, textwrap.dedent(block).splitlines())
+    lab.page.keyboard.press("Shift+Enter")
+    assert lab.status(f"check-{step.id}") == "passed", code_in(cell)
+
+
+def write(lab, id, code):
+    """Put code into a cell, and press its button."""
+    lab.cell(id).get_by_role("textbox").fill(code)
+    lab.cell(id).locator("button.run").click()
+
+
+def downloaded(page, folder, button="Download the notebook"):
+    with page.expect_download() as download:
+        page.get_by_role("button", name=button).first.click()
+    path = folder / download.value.suggested_filename
+    download.value.save_as(path)
+    return path
+
+
+def type_the_first_lab(launch, site, folder):
+    """Solve lab 00 from the front page on, close the browser halfway, and grade the notebook."""
+    steps = steps_of(FIRST_LAB)
+    with launch() as browser:
+        page = browser.new_page()
+        page.goto(f"{site}/")
+        page.get_by_role("link", name="write your first node").click()
+        page.wait_for_url(f"**/{FIRST_LAB}.html")
+        lab = LabPage(page, site, FIRST_LAB)
+        for step in steps[:4]:
+            type_step(lab, step)
+    with launch() as browser:
+        lab = LabPage(browser.new_page(), site, FIRST_LAB)
+        assert lab.page.locator(".bd-docs-nav .done").text_content() == "4/8"
+        assert lab.page.locator(".page-toc .done").count() == 4
+        for step in steps[4:]:
+            type_step(lab, step)
+        lab.run("check-all")
+        assert lab.status("check-all") == "passed"
+        assert lab.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+        notebook = downloaded(lab.page, folder)
+    nbformat.validate(nbformat.read(notebook, 4))
+    assert grade(read_submission(notebook)).points == 10
+
+
+@pytest.mark.parametrize("width", [390, pytest.param(1280, marks=pytest.mark.slow)])
+def test_the_first_lab_is_typed_continued_downloaded_and_graded(site, chromium, tmp_path, width):
+    def launch():
+        size = {"width": width, "height": 844}
+        profile = tmp_path / "profile"
+        return chromium.browser_type.launch_persistent_context(
+            profile, viewport=size, **chromium.launch_options
+        )
+
+    type_the_first_lab(launch, site, tmp_path)
+
+
+def passes_and_fails_as_in_jupyter(lab, folder):
+    lab.open(solution_of(lab.slug))
+    for check in checks_of(lab.slug):
+        lab.run(check)
+        assert lab.status(check) == "passed", check
+    for picture in ("finish", "playground"):
+        lab.run(picture)
+        assert not lab.cell(picture).locator(".error").count()
+    wrong = next(one for one in labtools.answers("wrong", lab.slug) if one.name.startswith("m1"))
+    notebook = labtools.written(folder, labtools.notebook(lab.slug, wrong.cells), "wrong.ipynb")
+    answer_dialog(lab.page, accept=True)
+    lab.open(notebook)
+    lab.run("check-all")
+    assert lab.status("check-all") == "failed"
+    result = lab.cell("check-all")
+    result.locator(".ds-player", has_text="Your code").wait_for()
+    assert not result.get_by_role("button", name="Which method is at fault?").count()
+    shown = result.locator(".widget").first.evaluate("place => place.model.get('_view')")
+    command = [sys.executable, "-c", IN_IPYTHON, str(notebook)]
+    printed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    expected = json.loads(printed.splitlines()[-1])
+    assert {key: shown[key] for key in VERDICT} == {key: expected[key] for key in VERDICT}
+
+
+def test_a_solution_passes_and_a_wrong_answer_shows_its_run(context, site, tmp_path):
+    passes_and_fails_as_in_jupyter(LabPage(context.new_page(), site, SAMPLE), tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("slug", all_labs())
+def test_every_lab_works_on_its_page(context, whole_site, tmp_path, slug):
+    passes_and_fails_as_in_jupyter(LabPage(context.new_page(), whole_site, slug), tmp_path)
+
+
+def test_a_stuck_learner_gets_marked_lines_hints_and_the_solution(context, site, tmp_path):
+    lab = LabPage(context.new_page(), site, FIRST_LAB)
+    cell, check = lab.cell("reply"), lab.cell("check-reply")
+    start = "class BasicServer(ServerBase):\n    def on_add(self, msg):\n        "
+    for line, where, said in (
+        ("self.total +=", cell, "Line 3: invalid syntax"),
+        ("self.total += msg.amont", check, "has no field"),
+        ("while not self.total: pass", check, "BasicServer.on_add has not returned after 5 sec"),
+    ):
+        write(lab, "reply", start + line)
+        where.locator(".outputs").get_by_text(said).first.wait_for()
+        assert cell.locator(".error-line").inner_text().strip() == line
+    for name in ("Hint 1", "Hint 2", "Hint 3", "Show the solution"):
+        check.get_by_role("button", name=name).click()
+    check.get_by_text("self.total += msg.amount").last.wait_for()
+
+    write(lab, "reply", f"{start}pass pass")
+    lab.run("check-send")  # a later check names the cell that is broken
+    lab.cell("check-send").get_by_role("link", name="your code under “Step 1").wait_for()
+
+    answer_dialog(lab.page, accept=True)
+    lab.open(solution_of(FIRST_LAB))
+    lab.run("finish")
+    assert "class Server(" in downloaded(lab.page, tmp_path, "Save as a file").read_text()
+    lab.run("playground")
+    player = Watched(lab.cell("playground"))
+    player.node("client").click()
+    player.menu_item("Crash").click()
+    player.root.locator(".ds-chip", has_text="crash client").wait_for()
+
+
+def test_the_editor_completes_indents_undoes_and_lets_the_keyboard_leave(context, site):
+    without_python(context)
+    lab = LabPage(context.new_page(), site, FIRST_LAB)
+    cell, keyboard = lab.cell("reply"), lab.page.keyboard
+    before = code_in(cell)
+    assert cell.locator(".tok-keyword").first.inner_text() == "class"
+    type_over(cell, PLACEHOLDER, ["if self.total:", "    self.disk.sy"])
+    cell.get_by_role("option", name="sync(*names, then=None)").wait_for()
+    keyboard.press("Tab")
+    keyboard.type("(); self.other_t")
+    cell.get_by_role("option", name="other_totals").wait_for()  # from the given code
+    keyboard.press("Tab")
+    typed = "        if self.total:\n            self.disk.sync(); self.other_totals"
+    assert code_in(cell).endswith(typed)
+    for _ in range(12):
+        keyboard.press("Control+z")
+    assert code_in(cell) == before
+    keyboard.press("Escape")
+    keyboard.press("Tab")
+    assert lab.page.evaluate("document.activeElement.textContent") == "Run and check"
+
+
+def test_two_tabs_share_their_drafts_and_progress_moves_to_another_browser(
+    context, chromium, site, tmp_path
+):
+    without_python(context)
+    one, two = (LabPage(context.new_page(), site, FIRST_LAB) for _ in range(2))
+    one.cell("reply").get_by_role("textbox").fill("first = 1")
+    two.cell("reply").get_by_text("first").wait_for()
+    two.cell("send").get_by_role("textbox").fill("second = 'é'")
+    two.cell("send").get_by_role("button", name="Add a cell").click()
+    two.page.locator(".cell[id*=added]").get_by_role("textbox").fill("third = 3")
+    one.page.locator(".cell[id*=added]").get_by_text("third").wait_for()
+    answers = json.dumps({f"{FIRST_LAB}/lab/reply": True})
+    one.page.evaluate("answers => localStorage.setItem('dsviz.answers', answers)", answers)
+    one.page.goto(f"{site}/labs/index.html")
+    exported = downloaded(one.page, tmp_path, "Export my progress")
+
+    with chromium.new_context() as other:
+        without_python(other)
+        lab = LabPage(other.new_page(), site, FIRST_LAB)
+        lab.cell("reply").get_by_role("textbox").fill("mine = 0")
+        page = other.new_page()
+        page.goto(f"{site}/labs/index.html")
+
+        def give(content, said):
+            with page.expect_file_chooser() as chooser:
+                page.get_by_role("button", name="Import progress").click()
+            chooser.value.set_files({"name": "p.json", "mimeType": "text/plain", "buffer": content})
+            page.locator(".transfer", has_text=said).wait_for()
+
+        text = exported.read_text(encoding="utf-8")
+        give(text.encode()[:-20], "is not JSON, or is incomplete")
+        give(text.encode("cp1252"), "is not UTF-8 or UTF-16 text")
+        give(solution_of(FIRST_LAB).read_bytes(), "is a notebook")
+        give(text.replace('"version": 1', '"version": 2').encode(), "from a newer release")
+        asked = answer_dialog(page, accept=False)
+        give(text.encode("utf-16"), "Imported 1 answer and the code of 2 cells")
+        assert "differ in 1 cell" in asked[0]
+        assert page.locator(".bd-article .done").inner_text() == "1/8"
+        lab.cell("send").get_by_text("'é'").wait_for()
+        assert code_in(lab.cell("reply")) == "mine = 0"
+        answer_dialog(page, accept=True)
+        give(text.encode("utf-8-sig"), "the code of 3 cells")
+        lab.cell("reply").get_by_text("first").wait_for()
+
+
+def test_a_browser_that_refuses_to_save_says_so_at_once(context, site, tmp_path):
+    without_python(context)
+    lab = LabPage(context.new_page(), site, FIRST_LAB)
+    lab.page.evaluate("""() => {
+        for (let size = 1 << 23, key = 0; size; size >>= 1) {
+            try { localStorage.setItem(key++, "x".repeat(size)); } catch {}
+        }
+    }""")
+    lab.cell("reply").get_by_role("textbox").fill("unsaved = 1")
+    lab.page.locator("#python", has_text="not saving your code").wait_for()
+    assert "unsaved = 1" in downloaded(lab.page, tmp_path).read_text(encoding="utf-8")
+    other = LabPage(context.new_page(), site, FIRST_LAB)
+    assert "not saving your code" in other.page.locator("#python").inner_text()
+
+
+def test_stop_and_the_time_limit_replace_python_and_name_the_cell(context, site):
+    page = context.new_page()
+    page.clock.install()
+    lab = LabPage(page, site, FIRST_LAB)
+    write(lab, "reply", SOLVED["reply"])
+    assert lab.status("check-reply") == "passed"
+    page.evaluate("self.isSamePage = true")
+    lab.cell("send").get_by_role("textbox").fill(f"import time\ntime.sleep(99)\n{SOLVED['send']}")
+    check, stop = lab.cell("check-send"), page.get_by_role("button", name="Stop", exact=True)
+    check.locator("button.run").click()
+    stop.click()
+    check.get_by_text("You stopped your code under “Step 2 · Send a message”").wait_for()
+    lab.cell("check-reply").get_by_role("button", name="Compare with the solution").click()
+    lab.cell("check-reply").get_by_text("Yours").wait_for()  # a result from before still works
+    check.locator("button.run").click()
+    stop.wait_for()
+    page.clock.run_for(61_000)
+    check.get_by_text("stopped after 60 seconds in your code under “Step 2").wait_for()
+    assert page.evaluate("self.isSamePage")
+
+
+def test_an_opened_notebook_keeps_its_cells_and_runs_only_when_asked(context, site, tmp_path):
+    lab = LabPage(context.new_page(), site, SAMPLE)
+    first = steps_of(SAMPLE)[0].id
+    lab.cell(first).get_by_role("textbox").fill("mine = 1")
+    lab.choose(solution_of(FIRST_LAB))
+    lab.page.locator("#python", has_text=f"belongs to lab {FIRST_LAB}").wait_for()
+    lab.choose(ROOT / "dsviz/lesson.py")
+    lab.page.locator("#python", has_text="it is Python source").wait_for()
+
+    made = labtools.notebook(SAMPLE, read_submission(solution_of(SAMPLE)).cells)
+    marker = "from dsviz import answers\nanswers.keep('ran', 1)"
+    note = "My note <img src=x onerror=alert(1)> ![a](http://example.invalid/a.png)"
+    made["cells"][:0] = [nbformat.v4.new_code_cell(marker), nbformat.v4.new_markdown_cell(note)]
+    with lab.page.expect_event("dialog") as asked:
+        lab.choose(labtools.written(tmp_path, made, "mine.ipynb"))
+    assert "replaces your work in 1 cell" in asked.value.message
+    asked.value.accept()
+    lab.page.get_by_text("My note <img").wait_for()
+    lab.run(f"check-{first}")
+    assert "ran" not in json.loads(lab.page.evaluate("localStorage.getItem('dsviz.answers')"))
+    sources = [cell.source for cell in nbformat.read(downloaded(lab.page, tmp_path), 4).cells]
+    assert sources[1:3] == [marker, note]
+
+    old = labtools.written(tmp_path, version1.notebook(version1.solution().cells), "old.ipynb")
+    lab.choose(old)
+    lab.page.get_by_text("your notebook from an older release").wait_for()
+    lab.wait_for("lab")
+    lab.run("check-all")
+    assert "points from the visible checks" in lab.cell("check-all").inner_text()
+    assert "0/" not in lab.cell("check-all").inner_text()
+    assert grade(read_submission(downloaded(lab.page, tmp_path))).points == 10
+    lab.page.get_by_role("link", name="go to the current lab").click()
+    lab.page.get_by_role("link", name="Continue your notebook from an older release").wait_for()
+    assert "SOLUTION" in code_in(lab.cell(first))
+
+
+def test_the_labs_page_offers_a_package_that_runs_the_notebooks(context, site):
+    without_python(context)
+    page = LabPage(context.new_page(), site, SAMPLE).page
+    page.get_by_role("link", name="use JupyterLab").click()
+    with page.expect_download() as package:
+        page.get_by_role("link", name="Download the course").click()
+    name = package.value.suggested_filename
+    assert f'pip install "./{name}"' in page.get_by_role("article").inner_text()
+    with zipfile.ZipFile(package.value.path()) as wheel:
+        assert f"dsviz/notebooks/labs/{SAMPLE}/{SAMPLE}.ipynb" in wheel.namelist()
+        assert not [one for one in wheel.namelist() if "/solutions/" in one]
+
+
+def test_a_site_for_a_class_checks_answers_but_offers_no_solution(context, tmp_path):
+    slug = "05-idempotence"
+    build_site(tmp_path, "--class", "--hints", "1", f"labs/{slug}")
+    with served(tmp_path) as address:
+        lab = LabPage(context.new_page(), address, slug)
+        first = checks_of(slug)[0]
+        lab.run(first)
+        lab.cell(first).get_by_role("button", name="Hint 1").click()
+        lab.cell(first).get_by_text("ask your instructor").wait_for()
+        lab.open(solution_of(slug))
+        for check in (first, "check-numbers"):
+            lab.run(check)
+            assert lab.status(check) == "passed"
+        assert not lab.page.get_by_role("button", name="solution").count()
+
+
+@pytest.mark.slow
+def test_the_first_lab_works_in_firefox(site, chromium, tmp_path):
+    program = shutil.which("firefox-esr") or shutil.which("firefox")
+    if program is None:
+        pytest.skip("no Firefox here: apt install firefox-esr")
+
+    def launch():
+        return chromium.playwright.firefox.launch_persistent_context(
+            tmp_path / "profile", channel="moz-firefox", executable_path=program
+        )
+
+    type_the_first_lab(launch, site, tmp_path)
