@@ -277,6 +277,8 @@ NAMES = {
     "grading.kit.explain.Question": "withdrawn.explain",
     "grading.kit.right_answer.answer": "withdrawn.right_answer",
     "web.build.PAGE": "withdrawn.web",
+    "web.pages.LAB": "withdrawn.web",
+    "web.pages.MARKED": "withdrawn.web",
     "web.pages.contents": "withdrawn.web",
     "authoring.lesson_files.OPTIONAL": "authoring.withdrawn",
     "authoring.lesson_files.PARTS": "authoring.withdrawn",

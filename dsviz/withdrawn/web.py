@@ -5,6 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from html import escape
 
+LAB = (
+    '<p class="told">You can read this lab here. To solve it, '
+    '<a href="../index.html#solving-a-lab">install the course</a> and open the lab in JupyterLab. '
+    'If you have installed it already, you can also <a download href="{name}/{name}.ipynb">'
+    "download this notebook</a>.</p>"
+)
+MARKED = "Recorded output for a correct solution."
+
 PAGE = """<!doctype html>
 <html lang="en">
 <head>
