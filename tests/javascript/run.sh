@@ -32,6 +32,7 @@ if [ "$1" = bundle ]; then
     bundle --outfile=$BUNDLE
 else
     cp $HERE/eslint.config.js $TOOLS # beside the packages that it imports
-    $TOOLS/node_modules/.bin/eslint --config $TOOLS/eslint.config.js dsviz/widgets/player_parts dsviz/widgets/asking.js
+    $TOOLS/node_modules/.bin/eslint --config $TOOLS/eslint.config.js dsviz/widgets/player_parts dsviz/widgets/asking.js \
+        dsviz/web/assets dsviz/web/libraries
     bundle | cmp -s - $BUNDLE || { echo "$BUNDLE is out of date. Run: make player" >&2; exit 1; }
 fi
