@@ -140,7 +140,7 @@ def chromium() -> Iterator[Any]:
     with playwright.sync_playwright() as started:
         options = {"executable_path": program, "args": [*flags, QUICK_WASM]}
         browser = started.chromium.launch(**options)
-        browser.playwright, browser.launch_options = started, options  # to launch other browsers
+        browser.launch_options = options  # for a test that needs a profile on disk
         yield browser
         browser.close()
 

@@ -111,31 +111,6 @@ def downloaded(page, folder, button="Download the notebook"):
     return path
 
 
-def type_the_first_lab(launch, site, folder):
-    """Solve lab 00 from the front page on, close the browser halfway, and grade the notebook."""
-    steps = steps_of(FIRST_LAB)
-    with launch() as browser:
-        page = browser.new_page()
-        page.goto(f"{site}/")
-        page.get_by_role("link", name="write your first node").click()
-        page.wait_for_url(f"**/{FIRST_LAB}.html")
-        lab = LabPage(page, site, FIRST_LAB)
-        for step in steps[:4]:
-            type_step(lab, step)
-    with launch() as browser:
-        lab = LabPage(browser.new_page(), site, FIRST_LAB)
-        assert lab.page.locator(".bd-docs-nav .done").text_content() == "4/8"
-        assert lab.page.locator(".page-toc .done").count() == 4
-        for step in steps[4:]:
-            type_step(lab, step)
-        lab.run("check-all")
-        assert lab.status("check-all") == "passed"
-        assert lab.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
-        notebook = downloaded(lab.page, folder)
-    nbformat.validate(nbformat.read(notebook, 4))
-    assert grade(read_submission(notebook)).points == 10
-
-
 @pytest.mark.parametrize("width", [390, pytest.param(1280, marks=pytest.mark.slow)])
 def test_the_first_lab_is_typed_continued_downloaded_and_graded(site, chromium, tmp_path, width):
     def launch():
@@ -145,7 +120,27 @@ def test_the_first_lab_is_typed_continued_downloaded_and_graded(site, chromium, 
             profile, viewport=size, **chromium.launch_options
         )
 
-    type_the_first_lab(launch, site, tmp_path)
+    steps = steps_of(FIRST_LAB)
+    with launch() as browser:
+        page = browser.new_page()
+        page.goto(f"{site}/")
+        page.get_by_role("link", name="write your first node").click()
+        page.wait_for_url(f"**/{FIRST_LAB}.html")
+        lab = LabPage(page, site, FIRST_LAB)
+        for step in steps[:4]:
+            type_step(lab, step)
+    with launch() as browser:  # the same profile, after the browser was closed
+        lab = LabPage(browser.new_page(), site, FIRST_LAB)
+        assert lab.page.locator(".bd-docs-nav .done").text_content() == "4/8"
+        assert lab.page.locator(".page-toc .done").count() == 4
+        for step in steps[4:]:
+            type_step(lab, step)
+        lab.run("check-all")
+        assert lab.status("check-all") == "passed"
+        assert lab.page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+        notebook = downloaded(lab.page, tmp_path)
+    nbformat.validate(nbformat.read(notebook, 4))
+    assert grade(read_submission(notebook)).points == 10
 
 
 def passes_and_fails_as_in_jupyter(lab, folder):
@@ -173,7 +168,15 @@ def passes_and_fails_as_in_jupyter(lab, folder):
 
 
 def test_a_solution_passes_and_a_wrong_answer_shows_its_run(context, site, tmp_path):
-    passes_and_fails_as_in_jupyter(LabPage(context.new_page(), site, SAMPLE), tmp_path)
+    lab = LabPage(context.new_page(), site, SAMPLE)
+    lab.cell("check-all").evaluate("""cell => {
+        self.shares = [];
+        const note = ([{ target }]) => target.matches("progress") && shares.push(target.value);
+        new MutationObserver(note).observe(cell, { subtree: true, attributeFilter: ["value"] });
+    }""")
+    passes_and_fails_as_in_jupyter(lab, tmp_path)
+    first, second, *_ = lab.page.evaluate("shares")
+    assert 0 < first < second <= 1
 
 
 @pytest.mark.slow
@@ -382,14 +385,50 @@ def test_a_site_for_a_class_checks_answers_but_offers_no_solution(context, tmp_p
 
 
 @pytest.mark.slow
-def test_the_first_lab_works_in_firefox(site, chromium, tmp_path):
-    program = shutil.which("firefox-esr") or shutil.which("firefox")
-    if program is None:
-        pytest.skip("no Firefox here: apt install firefox-esr")
+def test_the_first_lab_is_typed_in_firefox(site, tmp_path):
+    """Playwright drives only its own build of Firefox, so this uses Mozilla's driver."""
+    missing = "no Firefox test: apt install firefox-esr, and pip install -e '.[firefox]'"
+    driver = pytest.importorskip("marionette_driver", reason=missing)
+    program = shutil.which("firefox-esr") or shutil.which("firefox") or pytest.skip(missing)
+    keys, page = driver.keys.Keys, f"{site}/labs/{FIRST_LAB}/{FIRST_LAB}.html"
+    prefs = {"network.dns.disabled": True}  # or Firefox would contact Mozilla
+    prefs |= {"browser.download.folderList": 2, "browser.download.dir": str(tmp_path)}
+    firefox = driver.marionette.Marionette(
+        bin=program, port=0, headless=True, prefs=prefs, gecko_log=str(tmp_path / "log")
+    )
 
-    def launch():
-        return chromium.playwright.firefox.launch_persistent_context(
-            tmp_path / "profile", channel="moz-firefox", executable_path=program
+    def find(selector):
+        return firefox.find_element("css selector", selector)
+
+    def click(selector):
+        firefox.execute_script("arguments[0].scrollIntoView({block: 'center'})", [find(selector)])
+        find(selector).click()
+
+    def press(*typed):
+        firefox.get_active_element().send_keys(*typed)
+
+    try:
+        firefox.start_session()
+        firefox.timeout.implicit = 90
+        for step in steps_of(FIRST_LAB):
+            if step.number in (1, 5):  # the second time, the first four steps are drafts
+                firefox.navigate(page)
+            click(f"#cell-{step.id} .cm-line")
+            press(keys.CONTROL, "a")
+            for line in filter(str.strip, SOLVED[step.id].splitlines()):
+                press(line, keys.ENTER)
+                press(keys.SHIFT, keys.HOME)  # the next line replaces the editor's indentation
+            press(keys.SHIFT, keys.ENTER)
+            result = find(f"#cell-check-{step.id} .dk-check")
+            assert result.get_attribute("data-status") == "passed", result.text
+            find(f"#cell-check-{step.id} .ds-player")
+        click("#cell-check-all .run")
+        assert "7 of 7 points" in find("#cell-check-all .dk-check").text
+        click("button.download")
+        notebook = tmp_path / f"{FIRST_LAB}.ipynb"
+        driver.Wait(firefox, timeout=30).until(
+            lambda _: notebook.exists() and notebook.read_bytes()
         )
-
-    type_the_first_lab(launch, site, tmp_path)
+    finally:
+        firefox.cleanup()
+    assert grade(read_submission(notebook)).points == 10

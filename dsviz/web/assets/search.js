@@ -16,7 +16,7 @@ async function loadPagefind() {
   const close = Object.assign(document.createElement("button"), { type: "button", className: "close", textContent: "Close" });
   const element = document.createElement("div");
   dialog.replaceChildren(element, close);
-  new PagefindUI({
+  new window.PagefindUI({
     element,
     bundlePath: BUNDLE.pathname,
     processResult: (result) => ({ ...result, meta: { ...result.meta, url: new URL(result.meta.url, SITE).href } }),
