@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the course once, when the container is created. devcontainer.json sets VENV to a folder
-# outside the repository, because the host may have its own .venv there.
+# of its own, because the repository is shared with the host, which may have a .venv in it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 VENV=${VENV:-.venv}
