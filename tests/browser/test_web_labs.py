@@ -346,6 +346,8 @@ def test_an_opened_notebook_keeps_its_cells_and_runs_only_when_asked(context, si
     lab.choose(old)
     lab.page.get_by_text("your notebook from an older release").wait_for()
     lab.wait_for("lab")
+    lesson = lab.page.get_by_role("article").get_by_role("link", name="04 · Quorum").first
+    assert lesson.get_attribute("href") == f"{site}/course/{SAMPLE}.html"
     lab.run("check-all")
     assert "points from the visible checks" in lab.cell("check-all").inner_text()
     assert "0/" not in lab.cell("check-all").inner_text()

@@ -23,7 +23,10 @@ function codeSection(id, number, source) {
 
 async function textSections(cells) {
   const { markdown } = cells.length ? await import("./libraries/markdown.js") : {};
-  return cells.map(({ id, source }) => element("section", "text", "", { id: `cell-${id}`, innerHTML: markdown.render(source) }));
+  const sections = cells.map(({ id, source }) => element("section", "text", "", { id: `cell-${id}`, innerHTML: markdown.render(source) }));
+  const toLessons = sections.flatMap((section) => [...section.querySelectorAll("a[href^='../']")]);
+  for (const link of toLessons) link.pathname = link.pathname.replace(/\.ipynb$/, ".html");
+  return sections;
 }
 
 /** The check that belongs to an answer cell: the lab's next code cell, if that calls `check`. */
