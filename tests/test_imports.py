@@ -54,6 +54,8 @@ MAY_IMPORT = {
     "engines": GROUND,
     "grading": GROUND | {"check", "sim", "concepts", "dives", "shipped"},
     "shipped": set(),
+    # The second runtime reuses the engines' workspaces and the sandbox's encoding of values.
+    "real": GROUND | {"sim", "engines", "grading", "notices", "__version__"},
 }
 # The roof: what people call. It may use the whole house.
 ROOF = {

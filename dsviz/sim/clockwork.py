@@ -71,6 +71,8 @@ class Clockwork(NamedTuple):
     cancel_timer_of: Callable[[Slot], Callable[..., None]]
     turn: Callable[..., None]  # (time, most): let everything, or `most` events, happen up to then
     let_go: Callable[[], None]  # the records are somebody else's now
+    # (time, number): move to this moment, and number further events from at least this one
+    skip_to: Callable[[float, int], None] | None = None
 
 
 class Kernel(Protocol):
@@ -136,6 +138,10 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
     def at(time: float, seq: int) -> None:
         nonlocal now, cause
         now, cause = time, seq
+
+    def skip_to(time: float, seq: int) -> None:
+        nonlocal now, number
+        now, number = time, max(number, seq)
 
     def because(seq: int) -> None:
         nonlocal cause
@@ -404,6 +410,7 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
     return Clockwork(
         peek, take, put_back, launch, relaunch, push, note, get_now, get_cause, get_lead, at,
         because, ahead, level, post_of, send_of, set_timer_of, cancel_timer_of, turn, let_go,
+        skip_to,
     )  # fmt: skip
 
 

@@ -24,6 +24,7 @@ from functools import lru_cache
 from json.encoder import c_make_encoder, encode_basestring_ascii
 from typing import Any, BinaryIO
 
+from dsviz.message import Message
 from dsviz.sim.values import FrozenDict, _FrozenList, frozen
 
 MAX_LINE = 1_000_000  # bytes
@@ -135,6 +136,8 @@ def encode(value: Any) -> Any:
         return _zeroed(value) if LEAST_ZEROS < len(value) <= MOST_BYTES else {"b": value.hex()}
     if isinstance(value, enum.Enum):
         return {"e": [_base(value), kind.__name__, value.name, encode(frozen(value.value))]}
+    if isinstance(value, Message):
+        return {"m": encode((value.kind, value.fields, value.re is not None, tuple(value)))}
     if isinstance(value, tuple):
         names = list(getattr(kind, "_fields", ()))
         return {"n": [kind.__name__, names, [encode(item) for item in value]]}
@@ -198,6 +201,8 @@ def decode(data: Any, types: Types = lambda name: None, depth: int = 0) -> Any:
             name, names, values = body
             made = _record(tag, name, tuple(_list(names)), types(name))
             return made(*[decode(item, types, deeper) for item in _list(values)])
+        if tag == "m" and (rebuild := types("a message")):  # only real processes have this
+            return rebuild(*decode(body, types, deeper))
         if tag == "e":
             return _member(*body, types)
     except (TypeError, ValueError, KeyError, AttributeError) as error:
