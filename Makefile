@@ -40,7 +40,7 @@ endif
 INSIDE = PATH="$$(cd "$(VENV)/bin" && pwd):$$PATH"
 
 .DEFAULT_GOAL := help
-.PHONY: help course test test-extended test-long lint player labs matrix notebooks pictures new site bench clean moved
+.PHONY: help course test test-extended test-long lint player labs real-runs matrix notebooks pictures new site bench clean moved
 
 help:
 	@echo "make course    first time: sets everything up in $(VENV); then opens the course in JupyterLab"
@@ -51,6 +51,7 @@ help:
 	@echo "make lint      checks the style of the code, and each lesson against the anatomy"
 	@echo "make player    bundles the player's JavaScript after an edit; needs Node.js"
 	@echo "make labs      regenerates labs/ from solutions/"
+	@echo "make real-runs records the labs' solutions as real processes, for the web edition"
 	@echo "make matrix    which check refuses which wrong answer to which lab; stores it for the tests"
 	@echo "make notebooks executes course/ and solutions/ and stores what they show"
 	@echo "make pictures  takes the README's pictures of the player"
@@ -89,6 +90,9 @@ matrix: $(DEV)
 
 labs: $(DEV)
 	@$(INSIDE) "$(PY)" -m dsviz.grading.release
+
+real-runs: $(DEV)
+	@$(INSIDE) "$(PY)" -m dsviz.authoring._real_runs $(LESSON)
 
 # With its own hash seed and IPython settings, as the tests run them.
 notebooks: $(DEV)

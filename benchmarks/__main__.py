@@ -8,6 +8,7 @@ import traceback
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+from benchmarks.capstone import capstone
 from benchmarks.grading import classes
 from benchmarks.growth import growth, plot
 from benchmarks.judging import long, recorded
@@ -31,6 +32,7 @@ PARTS: dict[str, Callable[[bool, int, bool], list[Row]]] = {
     "player": lambda quick, pairs, peers: player(quick),
     "web": lambda quick, pairs, peers: web(quick),
     "grading": lambda quick, pairs, peers: classes(10 if quick else 40, peers),
+    "capstone": capstone,
     "growth": lambda quick, pairs, peers: growth(quick, pairs),
 }
 #: Takes an hour: `make bench ARGS=grading`.

@@ -24,6 +24,7 @@ EXTENDED = (
     "tests/draw/chart_types",
     "tests/engines",
     "tests/grading",
+    "tests/real",
     "tests/test_benchmarks.py",
     "tests/test_laws.py",
     "tests/test_released_notebooks.py",
@@ -51,6 +52,8 @@ QUICK = (
     "tests/grading/test_labs.py::test_the_solution_gets_every_point",
     "tests/grading/test_release.py",
     "tests/grading/test_submission.py",
+    "tests/real/test_redis.py::test_valkey_py",
+    "tests/real/test_run.py::test_the_trace_works_with_the_checks_the_player_its_views_and_why",
 )
 
 TIERS = dict.fromkeys(EXTENDED, "extended") | dict.fromkeys(QUICK, "quick")

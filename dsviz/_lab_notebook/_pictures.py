@@ -7,15 +7,16 @@ from dataclasses import replace
 from functools import wraps
 from typing import Any
 
+from dsviz._lab_notebook import _frontend, _real_runs
 from dsviz._lab_notebook._check import code_in, node_classes, player_of
 from dsviz._lab_notebook._wording import not_ready
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError, listed
-from dsviz.grading import practice
+from dsviz.grading import _deployment, practice
 from dsviz.grading._program import program
 from dsviz.grading._recording import costs, guide_of, recorded
 from dsviz.grading._step_classes import Cells
-from dsviz.grading.lab import Case, Check, Property, lab_named
+from dsviz.grading.lab import Property, lab_named
 from dsviz.grading.run import bounded, judged
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
@@ -35,6 +36,7 @@ class LabPictures:
         self._lab = lab_named(slug)
         self._guide = guide_of(self._lab)
         self._cells = cells
+        self._cluster: Any = None
 
     def __repr__(self) -> str:
         return f"Lab {self._lab.slug}, with {len(self._guide.steps)} steps"
@@ -78,22 +80,18 @@ class LabPictures:
         named = self._finished(classes)
         if waiting := self._waiting(classes):
             return waiting
-        runs: dict[str, tuple[Check, Case]] = {}
-        for check in sorted(practice._chosen(self._lab, None), key=lambda one: -one.points):
-            for case in self._lab.cases(check, named, hidden=False):
-                if case.attack is None:
-                    runs.setdefault(case.name, (check, case))
+        runs = _deployment.situations(self._lab, named)
         seed = 0  # the one that a playground starts with
 
         def build(situation: str) -> Scenario:
-            check, case = runs[situation]
+            case = runs[situation]
             if not bounded(case.scenario, seed)[1]:
                 raise DsvizError(ENDLESS)
-            checks = tuple(_with_seed(one, case.seed) for one in check.properties)
+            checks = tuple(_with_seed(one, case.seed) for one in case.scenario.checks)
             return replace(case.scenario, checks=checks)
 
         def numbers(situation: str) -> list[tuple[str, str]]:
-            case = runs[situation][1]
+            case = runs[situation]
             found = costs(self._lab, case.scenario, case.seed)
             return [(f"{label} in this run", value) for label, value in found.items()]
 
@@ -101,6 +99,54 @@ class LabPictures:
             return Playground(build, numbers, situation=list(runs))
         except DsvizError as error:
             return _notice(str(error))
+
+    def run_as_processes(
+        self, *classes: type[Node], situation: str | None = None, time_scale: float | None = None
+    ) -> Any:
+        """Run one of the playground's situations as real processes, and return its player."""
+        if not _real_runs.has_processes():
+            return _real_runs.show_recording(self._lab)
+        named = self._finished(classes)
+        if waiting := self._waiting(classes):
+            return waiting
+        case = _deployment.situation(self._lab, named, situation)
+        if not bounded(case.scenario, case.seed)[1]:
+            return _notice(ENDLESS)
+        return _real_runs.show_run(case, time_scale)
+
+    def serve(self, *classes: type[Node], **options: Any) -> Any:
+        """Start a key-value lab's servers in place of the previous ones, and return the cluster.
+
+        `options` are those of `dsviz.real.Cluster`. If it cannot start, say why and return None.
+        """
+        if not _real_runs.has_processes():
+            _frontend.display(_notice(_real_runs.NO_PROCESSES))
+        elif nodes := self._servers(classes):
+            from dsviz.real import Cluster
+
+            if self._cluster is not None:
+                self._cluster.stop()
+            options = {"time_scale": _deployment.TIME_SCALE, "redis": True, **options}
+            self._cluster = Cluster(nodes, **options)
+            return self._cluster
+        return None
+
+    def compare_with_etcd(self, *classes: type[Node]) -> None:
+        """Print the speed and the failover gap of a store with a leader, beside etcd's."""
+        if not _real_runs.has_processes():
+            table = _real_runs.recorded(self._lab, "comparison")
+            print(f"This is a recording of the reference solution, not your code.\n\n{table}")
+        elif nodes := self._servers(classes):
+            print(_real_runs.comparison(nodes, "Your store"))
+
+    def _servers(self, classes: tuple[type[Node], ...]) -> dict[str, Node] | None:
+        if not self._guide.benchmark.key_value:
+            raise DsvizError("this lab does not build a key-value store; use run_as_processes")
+        named = self._finished(classes)
+        if waiting := self._waiting(classes):
+            _frontend.display(waiting)
+            return None
+        return _deployment.servers(self._lab, named)
 
     def _reference(self) -> dict[str, str]:
         return recorded(self._lab)[1]

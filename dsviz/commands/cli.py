@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from dsviz import __version__
+from dsviz.commands._serve_options import add_serve
 from dsviz.errors import DsvizError
 from dsviz.texts import print_anywhere, restart_in_utf8_mode
 
@@ -28,6 +29,7 @@ examples:
   python -m dsviz slides 04-quorum                          generate slides for a lesson
   python -m dsviz hunt quorum --seeds 500                   search for a run that fails a check
   python -m dsviz replay found.json                         replay a run that hunt found
+  python -m dsviz serve my_store.py                         run your nodes as real processes
 """
 
 
@@ -333,6 +335,7 @@ def _parser() -> argparse.ArgumentParser:
         help="save the run as .html, .gif, .png, .txt or .jsonl",
     )
     replay.set_defaults(run=_replay)
+    add_serve(commands)
     return parser
 
 

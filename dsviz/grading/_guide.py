@@ -34,13 +34,15 @@ class Benchmark:
     """A run without faults, in which costs are counted for each `operation` of the clients.
 
     `noun` is what the table calls one of them, if not by the operation's name. In a system without
-    clients, `latencies` returns the time in ms that each completed operation took.
+    clients, `latencies` returns the time in ms that each completed operation took. `key_value`
+    says that its servers can also serve Redis clients.
     """
 
     scenario: Build
     operation: str
     noun: str = ""
     latencies: Callable[[Trace], Sequence[float]] | None = None
+    key_value: bool = False
 
 
 @dataclass(frozen=True)

@@ -30,6 +30,7 @@ CORE = (
 #: Parts of the package that no lesson needs: graders, servers, and what only builds notebooks.
 LEFT_OUT = (
     "engines",
+    "real",
     "grading",
     "classroom",
     "authoring",
@@ -122,7 +123,8 @@ def _archive(files: Iterable[tuple[str, Path]], student: Mapping[str, bytes] | N
 def _grader_files() -> Iterable[tuple[str, Path]]:
     for file in PACKAGE.rglob("*"):
         parts = file.relative_to(PACKAGE).parts
-        if file.match("cells*.zip") or (file.suffix in _SUFFIXES and {*parts} & {*_GRADER}):
+        packed = file.match("cells*.zip") or file.match("lab/*.json.gz")
+        if packed or (file.suffix in _SUFFIXES and {*parts} & {*_GRADER}):
             yield "/".join(("dsviz", *parts)), file
 
 

@@ -64,4 +64,4 @@ STOPS = (
     ),
 )
 DEMO = Demo(lambda classes: _finished(FAULTS, classes), STOPS)
-BENCHMARK = Benchmark(lambda classes: _finished(CALM, classes), "write")
+BENCHMARK = Benchmark(lambda classes: _finished(CALM, classes), "write", key_value=True)

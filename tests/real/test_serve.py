@@ -1,0 +1,166 @@
+"""``dsviz serve``, on one machine and between network namespaces."""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+import pytest
+import valkey
+from real_support import CAPSTONE
+
+from dsviz import Trace
+from dsviz.commands._serve_source import from_notebook, from_python
+from dsviz.commands.cli import main
+
+pytestmark = pytest.mark.engine
+
+ROOT = Path(__file__).parents[2]
+SOLUTION = ROOT / "solutions" / CAPSTONE / f"{CAPSTONE}.ipynb"
+STORE = """\
+from dsviz import Node
+
+class Store(Node):  # café
+    def on_put(self, msg):
+        self.disk.write(msg.key, int(msg.value))
+        self.reply(msg, "ok")
+
+    def on_get(self, msg):
+        self.reply(msg, "ok", value=self.disk.read(msg.key))
+"""
+
+
+class Terminal(subprocess.Popen):
+    def expect(self, pattern):
+        seen = ""
+        for line in self.stdout:
+            seen += line
+            if found := re.search(pattern, line):
+                return found
+        pytest.fail(f"no {pattern!r} in:\n{seen}")
+
+    def type(self, line, pattern="^ok$"):
+        print(line, file=self.stdin, flush=True)
+        return self.expect(pattern)
+
+
+@contextmanager
+def serving(*arguments, prefix=(), secret=""):
+    command = [*prefix, sys.executable, "-m", "dsviz", "serve", *arguments]
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    with Terminal(command, **pipes, text=True, env=os.environ | {"DSVIZ_SECRET": secret}) as one:
+        try:
+            one.port = int(one.expect(r"connect to 127\.0\.0\.1:(\d+)")[1])
+            yield one
+        finally:
+            one.terminate()
+
+
+def test_a_python_file_is_served_and_controlled(tmp_path):
+    (tmp_path / "my store.py").write_text(STORE, encoding="utf-8")
+    with serving(tmp_path / "my store.py", "--nodes", "db", "--record") as terminal:
+        client = valkey.Valkey("127.0.0.1", terminal.port, socket_timeout=1)
+        client.set("x", 1)
+        for fault, left in (("kill", b"1"), ("power-off", None)):
+            terminal.type(f"{fault} db")
+            terminal.type("restart db")
+            assert client.get("x") == left
+        terminal.type("kill nobody", "there is no node 'nobody'")
+        terminal.type("pause db soon", "that is not a command")
+        terminal.type(f"save {tmp_path}/run.jsonl")
+        with pytest.raises(valkey.TimeoutError):
+            client.set("x", "text")
+        terminal.expect(r"db: crashed: in on_put, line 5: self.disk.write")
+        terminal.communicate("quit\n")
+        assert terminal.returncode == 0
+    assert len(Trace.from_jsonl((tmp_path / "run.jsonl").read_text()).history()) == 3
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "cp1252"])
+def test_a_file_saved_on_windows_is_read(encoding, tmp_path):
+    path = tmp_path / "store.py"
+    path.write_text(f"# coding: {encoding}\n{STORE}", encoding=encoding, newline="\r\n")
+    assert list(from_python(path, None)) == ["s1", "s2", "s3"]
+
+
+def test_a_lab_that_is_no_store_is_served_with_its_own_clients():
+    assert "client" in from_notebook(ROOT / "solutions/11-consensus/11-consensus.ipynb").nodes
+
+
+@pytest.mark.parametrize(
+    ("source", "options", "secret", "message"),
+    [
+        ("x = (", "", "", "line 1: SyntaxError"),
+        ("\n1 / 0", "", "", "line 2: ZeroDivisionError"),
+        ("", "", "", "defines no subclass of Node"),
+        (None, "", "", "is not written yet"),
+        (STORE, "--node s1", "", "go together"),
+        (STORE, "--nodes a --node a --cluster a=127.0.0.1", "", "needs a shared secret"),
+        (STORE, "--nodes a --node a --cluster a=127.0.0.1", "short", "at least 12 characters"),
+        (STORE, "--nodes a --node a --cluster a=127.0.0.1:x", "x" * 12, "is not an address"),
+        (STORE, "--node s1 --cluster s1=127.0.0.1", "x" * 12, "one address for each of s1"),
+    ],
+    ids=range(9),
+)
+def test_a_mistake_gets_one_message(
+    source, options, secret, message, tmp_path, capsys, monkeypatch
+):
+    path = ROOT / "labs" / CAPSTONE / SOLUTION.name
+    if source is not None:
+        path = tmp_path / "store.py"
+        path.write_text(source, encoding="utf-8")
+    monkeypatch.setenv("DSVIZ_SECRET", secret)
+    assert main(["serve", str(path), *options.split()]) == 2
+    (line,) = capsys.readouterr().err.splitlines()
+    assert message in line
+
+
+@pytest.fixture
+def laptops():
+    """Three network namespaces with the addresses 10.0.0.1 to 10.0.0.3, and no other network."""
+    if not (shutil.which("ip") and shutil.which("redis-cli")):
+        pytest.skip("SKIPPED LOUDLY: needs iproute2 and redis-tools")
+    names = {n: f"dsviz-{os.getpid()}-{n}" for n in (1, 2, 3)}
+
+    def ip(line):
+        subprocess.run(["ip", *line.split()], check=True)
+
+    with ExitStack() as cleanup:
+        for name in names.values():
+            if subprocess.run(["ip", "netns", "add", name]).returncode:
+                pytest.skip("SKIPPED LOUDLY: only root can make network namespaces")
+            cleanup.callback(ip, f"netns delete {name}")
+            ip(f"-n {name} link set lo up")
+        for a, b in ((1, 2), (1, 3), (2, 3)):
+            ip(f"-n {names[a]} link add to{b} type veth peer name to{a} netns {names[b]}")
+            for here, there in ((a, b), (b, a)):
+                ip(f"-n {names[here]} address add 10.0.0.{here} peer 10.0.0.{there} dev to{there}")
+                ip(f"-n {names[here]} link set to{there} up")
+        yield {n: ["ip", "netns", "exec", name] for n, name in names.items()}
+
+
+def test_a_class_forms_one_cluster(laptops):
+    def join(n, secret="the secret of this class"):
+        options = f"--node s{n} --cluster s1=10.0.0.1,s2=10.0.0.2 s3=10.0.0.3 --redis-port 6380"
+        return serving(SOLUTION, *options.split(), prefix=laptops[n], secret=secret)
+
+    def redis(n, line):
+        command = [*laptops[n], "redis-cli", "-p", "6380", *line.split()]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=30)
+        return (done.stdout + done.stderr).strip()
+
+    with join(1) as first, join(2):
+        assert redis(2, "set x hello") == "OK"
+        assert "refused" in redis(2, "-h 10.0.0.1 ping")
+        with join(3, "the secret of another class"):
+            first.expect("closed a connection from 10.0.0.3: it has another secret")
+            assert redis(3, "set x wrong").startswith("UNKNOWN")
+        with join(3):
+            first.type("kill s2", "apply it on the machine that runs s2")
+            first.type("partition s1")
+            assert redis(3, "get x") == "hello"
+            first.type("kill s1")
+            assert redis(1, "get x") == "hello"
