@@ -38,12 +38,13 @@ def cas_register(initial: Any = None) -> Model:
 
 
 def key_value(initial: Any = None) -> Model:
-    """Return a store of keys: get / put / append, also by the names read / write / cas.
+    """Return a store of keys: get / put / delete / append, also by the names read / write / cas.
 
     A missing key reads `initial`; a result of None says that the key is missing. ``append``
-    joins texts; on a list it adds one element.
+    joins texts; on a list it adds one element. ``delete`` has no value, and makes the key missing.
+    If its result is True or False, that says whether the key existed.
     """
-    names = {"get", "put", "append", "read", "write", "cas"}
+    names = {"get", "put", "delete", "append", "read", "write", "cas"}
     return replace(_values("key_value", names, initial), nothing=freeze(initial))
 
 
@@ -66,15 +67,16 @@ def fitting(operations: Iterable[Operation]) -> Model:
 
 
 def _values(name: str, operations: set[str], initial: Any) -> Model:
+    missing = freeze(initial)
     return Model(
         name=name,
-        init=freeze(initial),
+        init=missing,
         operations=frozenset(operations),
         step=_step,
         tells=frozenset({"cas"} & operations),
-        problem=_problem,
+        problem=lambda op: _problem(op, missing),
         keeps=_keeps,
-        overwrites=lambda op: op.f in WRITES,
+        overwrites=lambda op: op.f in WRITES or (op.f == "delete" and _existed(op) is None),
         pins=_pins,
         growing=frozenset({"append"}),
         reaches=_reaches if "append" in operations else None,
@@ -89,6 +91,11 @@ def _step(state: State, f: str, value: Any, result: Any, status: str) -> tuple[b
         return True, value
     if f == "append":
         return _append(state, value)
+    if f == "delete":  # its value is what a missing key reads
+        if status != "ok" or not isinstance(result, bool):
+            return True, value
+        # An initial value other than None may also have been put, and then the key exists.
+        return (state is not None if result else state == value), value
     if status == "fail" or (status == "ok" and result is False):
         return state != value[0], state
     return state == value[0], value[1]
@@ -102,7 +109,9 @@ def _append(state: Any, value: Any) -> tuple[bool, State]:
     return True, value if state is None else SOMETHING_ELSE
 
 
-def _problem(op: Operation) -> str | None:
+def _problem(op: Operation, missing: State) -> str | None:
+    if op.f == "delete" and op.value not in (None, missing):
+        return f"a delete takes no value, but has {shown(op.value)}"
     if op.f == "cas" and not (isinstance(op.value, (list, tuple)) and len(op.value) == 2):
         return f"a cas needs the value [expected, new], not {shown(op.value)}"
     return None
@@ -112,15 +121,22 @@ def _refused(op: Operation) -> bool:
     return op.f == "cas" and (op.status == "fail" or (op.status == "ok" and op.result is False))
 
 
+def _existed(op: Operation) -> bool | None:
+    """Return whether a delete found its key, or None if its result does not say."""
+    return op.result if op.status == "ok" and isinstance(op.result, bool) else None
+
+
 def _keeps(op: Operation) -> bool:
     # A write of the value that is there already does change nothing *now*; counting it as one
     # that never does is unsound, and recorded histories did not show it.
-    return op.f in READS or _refused(op)
+    return op.f in READS or _refused(op) or (op.f == "delete" and _existed(op) is False)
 
 
 def _pins(op: Operation) -> State:
     if op.f in READS:
         return op.result
+    if op.f == "delete" and _existed(op) is False:
+        return op.value
     return op.value[0] if op.f == "cas" and not _refused(op) else ANYWHERE
 
 
@@ -145,6 +161,8 @@ def _starts(ops: Sequence[Operation]) -> list[State] | None:
             states[op.result] = None
         elif op.f == "cas":
             states[op.value[0]] = None
+        elif op.f == "delete":
+            states[op.value] = None
     pieces = dict.fromkeys(op.value for op in ops if op.f == "append")
     todo = list(states) if pieces else []
     while todo and len(states) <= MOST_STARTS:

@@ -16,6 +16,8 @@ def described(op: Operation) -> str:
         text = f"{name} {shown(op.value[0])}→{shown(op.value[1])}"
         if op.status == "fail" or (op.status == "ok" and op.result is False):
             return f"{text} (not equal)"
+    elif op.f == "delete" and op.status == "ok" and isinstance(op.result, bool):
+        text = f"{name} ({'existed' if op.result else 'not found'})"
     elif op.f in ("read", "get"):
         text = f"{name} → {shown(op.result)}" if op.status == "ok" else name
     else:

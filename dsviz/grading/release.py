@@ -39,6 +39,8 @@ class ClearLabSolutions(ClearSolutions):
     """nbgrader's own, but a dictionary of short answers loses its answers only."""
 
     def _replace_solution_region(self, cell: Any, language: str) -> bool:
+        if "starter" in cell.metadata.get("tags", ()):  # an answer that is handed out as it is
+            return True
         blank = blanked(cell.source) if cell.cell_type == "code" else None
         if blank is None:
             return super()._replace_solution_region(cell, language)

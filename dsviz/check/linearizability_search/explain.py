@@ -80,7 +80,7 @@ def _from_nowhere(op: Operation, history: Iterable[Operation]) -> str | None:
 
 
 def _makes(op: Operation, value: object) -> bool:
-    if op.f in WRITES:
+    if op.f in WRITES or op.f == "delete":
         return freeze(op.value) == value
     return op.f == "cas" and op.status != "fail" and freeze(op.value)[1] == value
 

@@ -35,14 +35,19 @@ def stepwise_lab(
     demo: Demo,
     benchmark: Benchmark,
     version1: Version1 | None = None,
+    starter: Mapping[str, str] | None = None,
     **more: Any,
 ) -> Lab:
-    """Return the lab whose steps are in ``lab/steps.toml``. Other options are those of `lab`."""
+    """Return the lab whose steps are in ``lab/steps.toml``. Other options are those of `lab`.
+
+    `starter` maps classes that come before the first step to their cells. These are already
+    written, but are graded as the learner has left them.
+    """
     steps = steps_of(slug)
     titles = {one.id: one.title for one in steps}
     checks = [replace(one, label=titles.get(one.step or "", one.label)) for one in checks]
     finished = tuple(dict.fromkeys(name for one in checks if one.points for name in one.needs))
-    classes = {name: one.id for one in steps for name in one.classes}
+    classes = dict(starter or {}) | {name: one.id for one in steps for name in one.classes}
     made = lab(slug, title, classes, checks, _guide=Guide(steps, finished, demo, benchmark), **more)
     if version1 is None:
         return made

@@ -1,0 +1,238 @@
+"""The faults of the capstone, and the graded checks that are made of them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from dsviz.check.random_search.chaos import Schedule
+from dsviz.concepts.consensus.lab._cluster import SERVERS
+from dsviz.concepts.consensus.lab._steps import _named as from_lab_11
+from dsviz.dives.your_own_etcd.lab._cluster import (
+    NEVER,
+    OFTEN,
+    bursts,
+    mixed,
+    one_write,
+    scripted,
+    steady,
+)
+from dsviz.dives.your_own_etcd.lab._properties import ANSWERED, CATCHES_UP, JUDGED
+from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.sim.faults import Crash, Cut, Delay, DiskStall, Fault, Partition, PowerLoss, Restart
+from dsviz.sim.node import Op
+
+RUNS = Setting(mixed, JUDGED, ("Store",))
+SINGLE = replace(RUNS, cluster=one_write)
+BURSTY = replace(RUNS, cluster=bursts)
+QUIET_AT_THE_END = replace(RUNS, cluster=partial(mixed, after=-100))
+
+
+def _script(*operations: Op) -> Setting:
+    return replace(RUNS, cluster=partial(scripted, operations))
+
+
+def _puts(count: int) -> list[Op]:
+    return [Op("put", f"k{i}", i, at=80 + 15 * i) for i in range(count)]
+
+
+def _power_cycle(at: float, *servers: str) -> list[Fault]:
+    return [PowerLoss(servers, at), *(Restart(server, at + 3) for server in servers)]
+
+
+def _unanswered(at: float, ms: float) -> list[Fault]:
+    """c1 misses a response, and its retries get through only after `ms`."""
+    return [Cut("s1", "c1", at, 35), Partition(("c1",), SERVERS, at + 35, ms - 35)]
+
+
+# The state machine and its clients
+
+CALM = Situation("no faults", "Follow one request through the log. Where does it go wrong?")
+PUT_AND_GET = Situation(
+    "puts and gets",
+    "Does a get return the latest value, or None for a missing key, and leave the data unchanged?",
+    setting=_script(
+        Op("put", "x", "a", at=80),
+        Op("get", "x"),
+        Op("get", "y"),
+        Op("put", "x", "b"),
+        Op("get", "x"),
+        Op("get", "x"),
+    ),
+)
+LOCK = Situation(
+    "a lock is taken and released",
+    "Does a cas change the key only if it matches? Does a delete report whether the key existed?",
+    setting=_script(
+        Op("cas", "lock", (None, "ann"), at=80),
+        Op("cas", "lock", (None, "bob")),
+        Op("get", "lock"),
+        Op("delete", "lock"),
+        Op("delete", "lock"),
+        Op("cas", "lock", ("ann", "bob")),
+        Op("get", "lock"),
+    ),
+)
+ZERO = Situation(
+    "a key has the value 0",
+    "Do you tell a missing key from one whose value is false in Python?",
+    setting=_script(
+        Op("put", "n", 1000, at=80),
+        Op("cas", "n", (1000, 0)),
+        Op("get", "n"),
+        Op("cas", "n", (None, 1)),
+        Op("delete", "n"),
+    ),
+)
+LOST_RESPONSE = Situation(
+    "a response is lost, so the client retries",
+    "The request is in the log twice. Does the second copy return the result of the first?",
+    lambda at: [Cut("s1", "c1", 100, 20)],
+    setting=_script(Op("cas", "lock", (None, "ann"), at=100), Op("get", "lock")),
+)
+LATE_REQUEST = Situation(
+    "a request arrives after the client's next one",
+    "The client has moved on. Do you skip a request whose seq is lower than the session's?",
+    lambda at: [Delay(150, "c1", "s1", 99, 5)],
+    setting=_script(Op("put", "x", "a", at=100), Op("put", "x", "b"), Op("get", "x", at=300)),
+)
+RETRY_ELSEWHERE = Situation(
+    "a retry reaches the next leader",
+    "This server applied the first copy as a follower. Did it record the session then?",
+    lambda at: [*_unanswered(at, 80), Crash("s1", at + 80)],
+)
+IDLE_FAILOVER = Situation(
+    "the leader crashes just after it acknowledges a write",
+    "No further request arrives. What lets the new leader commit the write?",
+    lambda at: [Cut("s1", "s2", 106, 10), Cut("s1", "s3", 106, 10), Crash("s1", 112)],
+    setting=SINGLE,
+)
+DEPOSED = Situation(
+    "a follower hears from two leaders",
+    "One of them has an older term. Which one does the follower name?",
+    lambda at: [
+        Partition(("s1",), ("s2",), 100, 300),
+        Cut("s1", "s3", 100, 100),
+        Cut("s3", "s1", 100, 300),
+    ],
+    setting=_script(*(Op("get", "x", to="s3", at=240 + 17 * i) for i in range(8))),
+)
+
+# The write-ahead log
+
+STEADY = Situation("40 puts", "", setting=replace(RUNS, cluster=partial(steady, NEVER)))
+BLACKOUT = Situation(
+    "all three servers lose power",
+    "Only the disks are left. Does each record have what changed, and is each one replayed?",
+    lambda at: _power_cycle(150, *SERVERS),
+    setting=_script(Op("put", "x", "a", at=80), Op("put", "y", "b"), Op("get", "x", at=250)),
+)
+UNSYNCED = Situation(
+    "a follower crashes between a write and its sync",
+    "After the restart, it can read the record. Would the record survive a power failure?",
+    lambda at: [DiskStall("s2", 100, 12), Crash("s2", 110), Restart("s2", 115)],
+    setting=SINGLE,
+)
+OVERWRITTEN = Situation(
+    "a server restarts after its entries were overwritten",
+    "The file has both the old entries and their replacements. Which ones end up in the log?",
+    lambda at: [Partition(("s1",), ("s2", "s3"), 95, 150), *_power_cycle(340, "s1")],
+    setting=_script(*_puts(3), Op("get", "k2", at=420)),
+)
+VOTES = from_lab_11("a follower loses power after", "a candidate loses")
+COPIES = from_lab_11("a follower loses power and", "the leader loses power")
+LEADER_CHANGES = from_lab_11("a follower with a stale log", "the leader changes several")
+
+# Batching
+
+LOAD = Situation("three bursts of 32 puts", "", setting=BURSTY)
+FAR_BEHIND = Situation(
+    "a follower is 96 entries behind a new leader",
+    "Does the leader go back further after each rejection, and try again at once?",
+    lambda at: [Crash("s3", 90), Crash("s1", 250), Restart("s3", 250)],
+    setting=BURSTY,
+)
+
+# Snapshots
+
+GROWING = Situation(
+    "40 puts with snapshots", "", setting=replace(RUNS, cluster=partial(steady, OFTEN))
+)
+RESTART_FROM_SNAPSHOT = Situation(
+    "all servers restart from their snapshots, and a client retries",
+    "The early entries are gone. Does the snapshot bring back both the data and the sessions?",
+    lambda at: [*_unanswered(at, 430), *_power_cycle(at + 420, *SERVERS)],
+    setting=QUIET_AT_THE_END,
+)
+AHEAD_OF_SNAPSHOT = Situation(
+    "a follower with unapplied entries takes a snapshot and loses power",
+    "Its log is ahead of its data. Which index does the snapshot have, and where is the rest?",
+    lambda at: [*_power_cycle(215, "s2"), Crash("s1", 280)],
+    setting=_script(
+        *(replace(put, at=80) for put in _puts(10)), *(Op("get", f"k{i}", at=400) for i in (6, 7))
+    ),
+)
+LEFT_BEHIND = Situation(
+    "a follower needs entries that the leader has discarded",
+    "Does the follower load the snapshot, and confirm its index?",
+    lambda at: [Crash("s3", 75), Restart("s3", 370)],
+    setting=_script(*_puts(18), Op("get", "k0", at=450)),
+)
+INSTALLS_AND_LEADS = Situation(
+    "a follower installs a snapshot, loses power, and becomes the leader",
+    "Was the snapshot on its disk before it confirmed it, with the data and the sessions?",
+    lambda at: [
+        Crash("s2", 75),
+        *_unanswered(at, 600),
+        Restart("s2", at + 500),
+        *_power_cycle(at + 550, "s2"),
+        Crash("s1", at + 600),
+    ],
+    setting=QUIET_AT_THE_END,
+)
+LATE_SNAPSHOT = Situation(
+    "a snapshot arrives after the follower has caught up",
+    "The follower has confirmed later entries since this snapshot was sent. Does it keep them?",
+    # s3 rejects a heartbeat, and the rejection is held up until only the snapshot is delayed.
+    lambda at, ms: [
+        Crash("s3", 75),
+        Restart("s3", 370),
+        Delay(30, "s3", "s1", 370, 30),
+        Delay(ms, "s1", "s3", 400, 30),
+    ],
+    after=(190, 450),  # s3 still has the snapshot's last entry, or has compacted it
+    setting=_script(*_puts(44)),
+)
+SNAPSHOTS = (GROWING, RESTART_FROM_SNAPSHOT, AHEAD_OF_SNAPSHOT)
+INSTALLS = (LEFT_BEHIND, INSTALLS_AND_LEADS, LATE_SNAPSHOT)
+
+MOVES = (
+    Lose(),
+    Late(ms=(40, 150)),
+    Repeat(),
+    Kill((2, 150)),
+    Kill((2, 150), power=True),
+    Isolate((90, 200), among=SERVERS),
+)
+# Split votes can outlast any deadline.
+AIMED = Attack(Adversary(SERVERS, MOVES, cases=6, until=230, waives=(ANSWERED, CATCHES_UP)))
+STORM = Schedule(
+    ("Crash", "PowerLoss", "Pause", "Partition", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
+    count=(1, 3),
+    nodes=SERVERS,
+    since=0.1,
+    until=0.5,
+    longest=0.35,
+)
+
+REQUESTS = (CALM, PUT_AND_GET, LOCK, ZERO, LOST_RESPONSE, LATE_REQUEST, RETRY_ELSEWHERE)
+RECOVERIES = (BLACKOUT, UNSYNCED, OVERWRITTEN, *VOTES, *COPIES)
+GRADED = (
+    situations(RUNS, "requests and retries", 1, *REQUESTS),
+    situations(RUNS, "failover", 1, IDLE_FAILOVER, DEPOSED, *LEADER_CHANGES),
+    situations(RUNS, "write-ahead log", 1, STEADY, *RECOVERIES),
+    situations(RUNS, "batching", 1, LOAD, FAR_BEHIND),
+    situations(RUNS, "snapshots", 1, *SNAPSHOTS, *INSTALLS, AIMED),
+)
+HIDDEN = hidden(RUNS, "random faults (hidden)", 3, STORM, *GRADED)
