@@ -53,3 +53,10 @@ def test_the_example_runs_and_its_assertions_hold(tmp_path, monkeypatch):
 def test_every_public_name_is_documented():
     named = set(re.findall(r"`(?:dsviz\.)?(\w+)", API))
     assert not set(dsviz.__all__) - named - {"__version__"}
+
+
+@pytest.mark.engine
+def test_the_examples_of_real_processes_run():
+    text, names = (ROOT / "docs" / "real.md").read_text("utf-8"), {"__name__": "example"}
+    exec("\n".join(re.findall(r"(?s)```python\n(.*?)```", text)), names)
+    assert repr(names["cluster"]) == "A stopped cluster"

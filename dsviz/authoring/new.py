@@ -31,6 +31,7 @@ _LAB_FILES = (
     "__init__.py", "_cluster.py", "_properties.py", "_situations.py", "_steps.py", "_demo.py",
     "steps.toml",
 )  # fmt: skip
+_NOT_RUN = ("nbval-skip", "skip-execution")
 SLUG = re.compile(r"\d\d-[a-z][a-z0-9]*(-[a-z0-9]+)*")
 
 
@@ -114,7 +115,7 @@ def _notebook(text: str, own: dict[str, Any]) -> nbformat.NotebookNode:
         kind, id, *options = head.split()
         cell = getattr(nbformat.v4, f"new_{kind}_cell")(source.strip("\n"))
         cell["id"] = id
-        if tags := [one for one in options if one in (HIDE_INPUT, NOT_COMPARED_TAG)]:
+        if tags := [one for one in options if one in (HIDE_INPUT, NOT_COMPARED_TAG, *_NOT_RUN)]:
             cell.metadata["tags"] = tags
         if others := [one for one in options if one not in tags]:
             cell.metadata["nbgrader"] = _nbgrader(id, *others)
@@ -149,9 +150,12 @@ def main(arguments: list[str]) -> int:
     except DsvizError as error:
         print(error, file=sys.stderr)
         return 1
+    from dsviz.authoring._real_runs import record
+    from dsviz.grading.lab import lab_named
     from dsviz.grading.release import pack, release
 
     pack()  # the lab's notebook opens with a recording of its solution
+    record(lab_named(slug))
     for path in made:
         print(path.relative_to(ROOT))
         if path.suffix == ".ipynb":

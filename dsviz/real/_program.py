@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import linecache
+import marshal
 import pickle
 import sys
 from collections.abc import Iterator
@@ -11,8 +12,8 @@ from contextlib import contextmanager
 from dataclasses import is_dataclass
 from enum import Enum
 from pathlib import Path
-from types import FunctionType, ModuleType
-from typing import Any
+from types import CodeType, FunctionType, ModuleType
+from typing import Any, BinaryIO
 
 import cloudpickle
 
@@ -23,18 +24,18 @@ FILE = "program.pickle"
 Types = dict[str, type]
 
 
-class _Survey(cloudpickle.Pickler):  # type: ignore[misc]
+class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
     """Notes the classes, functions, modules and source files that a program refers to."""
 
-    def __init__(self) -> None:
-        super().__init__(io.BytesIO())
+    def __init__(self, file: BinaryIO) -> None:
+        super().__init__(file)
         self.found: list[Any] = []
         self.sources: dict[str, list[str]] = {}
 
     def reducer_override(self, value: Any) -> Any:
-        if isinstance(value, FunctionType):
-            file = value.__code__.co_filename
-            self.sources[file] = linecache.getlines(file)
+        if isinstance(value, CodeType):  # cloudpickle would drop the file name that errors need
+            self.sources[value.co_filename] = linecache.getlines(value.co_filename)
+            return marshal.loads, (marshal.dumps(value),)
         if isinstance(value, type | FunctionType | ModuleType):
             self.found.append(value)
         return super().reducer_override(value)
@@ -44,10 +45,11 @@ def save(plan: Plan) -> Types:
     """Write the program, and return the record types that its messages may contain."""
     try:
         with _by_value(plan) as copied:
-            survey = _Survey()
+            survey = _Pickler(io.BytesIO())
             survey.dump(plan.nodes)
             types = _record_types(survey.found, copied)
-            (plan.folder / FILE).write_bytes(cloudpickle.dumps((plan, types, survey.sources)))
+            with (plan.folder / FILE).open("wb") as file:
+                _Pickler(file).dump((plan, types, survey.sources))
     except (pickle.PicklingError, TypeError) as error:
         raise DsvizError(
             f"the nodes cannot be copied to other processes ({error}); remove that object from "

@@ -10,6 +10,7 @@ from dsviz import __version__
 from dsviz.real import _resp as resp
 from dsviz.real._gateway import TIMEOUT_S, Gateway, Request
 from dsviz.real._kernel import RealKernel
+from dsviz.real._transport import Reader
 
 MAX_CLIENTS = 200  # macOS allows a process 256 open files by default
 UNKNOWN = resp.error(
@@ -31,7 +32,7 @@ class RedisServer:
         self.gateway = cast(Gateway, kernel.slot.node)
         self.clients = 0
 
-    def __call__(self) -> asyncio.Protocol:
+    def __call__(self) -> Reader:
         return _Connection(self)
 
     def submit(self, request: Request) -> None:
@@ -41,7 +42,7 @@ class RedisServer:
             self.kernel.call_timer("request")
 
 
-class _Connection(asyncio.Protocol):
+class _Connection(Reader):
     """Runs a client's commands one at a time, so that a pipeline takes effect in order."""
 
     def __init__(self, server: RedisServer) -> None:
@@ -60,7 +61,7 @@ class _Connection(asyncio.Protocol):
     def connection_lost(self, error: Exception | None) -> None:
         self._server.clients -= 1
 
-    def data_received(self, data: bytes) -> None:
+    def data_received(self, data: memoryview) -> None:
         self._buffer += data
         self._run_commands()
 

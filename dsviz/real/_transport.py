@@ -27,6 +27,22 @@ HANDSHAKE_S, REDIAL_S, KEEP_S = 5.0, 0.01, 0.5
 BATCH = 256  # messages per frame
 
 
+class Reader(asyncio.BufferedProtocol):
+    """Reads into one buffer that is reused. A plain protocol allocates 256 kB for every read."""
+
+    _scratch = memoryview(bytearray(256 << 10))
+
+    def get_buffer(self, sizehint: int) -> memoryview:
+        return self._scratch
+
+    def buffer_updated(self, nbytes: int) -> None:
+        self.data_received(self._scratch[:nbytes])
+
+    def data_received(self, data: memoryview) -> None:
+        """Handle bytes that stay valid only during this call."""
+        raise NotImplementedError
+
+
 class Signer:
     """Computes the keyed hashes of one connection's frames, in order."""
 
@@ -132,7 +148,7 @@ class Listener:
         self.peers: dict[str, asyncio.Transport] = {}
         self._warned: deque[str] = deque(maxlen=20)
 
-    def __call__(self) -> asyncio.Protocol:
+    def __call__(self) -> Reader:
         return _Inbound(self)
 
     def warn(self, text: str) -> None:
@@ -142,7 +158,7 @@ class Listener:
             print(text)
 
 
-class _Inbound(asyncio.Protocol):
+class _Inbound(Reader):
     def __init__(self, listener: Listener) -> None:
         self._listener = listener
         self._buffer = bytearray()
@@ -164,7 +180,7 @@ class _Inbound(asyncio.Protocol):
         self._deadline.cancel()
         self._listener.unverified.pop(self._transport, None)
 
-    def data_received(self, data: bytes) -> None:
+    def data_received(self, data: memoryview) -> None:
         self._buffer += data
         try:
             while (payload := self._next_payload()) is not None:

@@ -35,7 +35,7 @@ def student_files(hints: int = 2, solutions: bool = False) -> dict[str, bytes]:
             files[_name(path)] = path.read_bytes() if whole else _given_only(path)
         elif path.parent.parent in folders and path == path.parent.parent / _steps.FILE:
             files[_name(path)] = _with_hints(folders[path.parent.parent], hints)
-        elif path.suffix in KNOWN_SUFFIXES:
+        elif path.suffix in KNOWN_SUFFIXES or path.match("lab/real-run.json.gz"):  # only a trace
             files[_name(path)] = path.read_bytes()
         else:
             raise DsvizError(

@@ -209,6 +209,9 @@ def test_a_stuck_learner_gets_marked_lines_hints_and_the_solution(context, site,
     lab.open(solution_of(FIRST_LAB))
     lab.run("finish")
     assert "class Server(" in downloaded(lab.page, tmp_path, "Save as a file").read_text()
+    lab.run("processes")
+    expect(lab.cell("processes")).to_contain_text("a recording of the reference solution")
+    assert set(Watched(lab.cell("processes")).lamp_states()) == {"ok"}
     lab.run("playground")
     player = Watched(lab.cell("playground"))
     player.node("client").click()

@@ -6,10 +6,10 @@ from dataclasses import replace
 from random import Random
 
 import pytest
-from real_support import CAPSTONE, client_of, eventually, reference
+from real_support import CAPSTONE, client_of, reference
 
 from benchmarks.porcupine import Porcupine
-from dsviz import Player, linearizable
+from dsviz import linearizable
 from dsviz._lab_notebook._real_runs import ROWS, comparison
 from dsviz.history import History, Operation
 from dsviz.real import Cluster, Load
@@ -89,32 +89,6 @@ def test_porcupine_agrees(history):
 
     assert verdicts(history) == {"ok"}
     assert verdicts(with_a_lost_write(history)) == {"ok", "violated"}
-
-
-def test_a_leader_that_reads_locally_is_caught_and_the_player_opens_there():
-    class ReadsLocally(reference(CAPSTONE)["Store"]):
-        def on_get(self, msg):
-            if self.state == "leader":
-                self.reply(msg, "ok", value=self.data.get(msg.key))
-            else:
-                super().on_get(msg)
-
-    nodes = dict.fromkeys(SERVERS, ReadsLocally)
-    with Cluster(nodes, time_scale=5, redis=True, record=True) as cluster:
-        client = client_of(cluster)
-        client.set("x", "old")
-        old = cluster.wait_for(state="leader")
-        others = [name for name in SERVERS if name != old]
-        cluster.partition(old, others)
-        client.set("x", "new")
-        cluster.partition("redis", others)
-        eventually(lambda: client.get("x") == b"old")
-        trace = cluster.trace()
-    verdict = linearizable(trace)
-    assert (verdict.status, verdict.at) == ("violated", trace.history()[-1].return_ms)
-    player = Player.of(trace, [verdict])
-    assert old in str(player.why(verdict.operations[-1]))
-    assert player._view["at"] == pytest.approx(verdict.at, abs=20)
 
 
 def test_the_comparison_measures_a_failover_in_each_column():

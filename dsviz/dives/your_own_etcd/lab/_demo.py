@@ -61,4 +61,4 @@ STOPS = (
     ),
 )
 DEMO = Demo(_catch_up_and_fail_over, STOPS)
-BENCHMARK = Benchmark(_load, "put")
+BENCHMARK = Benchmark(_load, "put", key_value=True)
