@@ -28,6 +28,7 @@ BUGGY = {
     "05-idempotence": {"charged once", "expired keys"},  # starved a retry, and booked twice
     "08-leader-follower-replication": {"logs agree"},  # obeyed the leader of an older epoch
     "12-producer-acks": {"no duplicates or false failures"},  # miscounted duplicated refusals
+    "20-database-sharding": {"the move finishes"},  # froze a shard on an earlier move's report
 }
 
 

@@ -187,6 +187,8 @@ class Kernel(Timing):
             slot.set(up=False)
             self._record("crash", slot.name, text)
         blocking = next(filter(blocks, slot.stalled), None)
+        if blocking is None and not power:
+            blocking = self._sync_ending_now(slot)
         done = None if blocking is None else blocking[5][0]  # its handler has not got any further
         lost = slot.disk._crash(self.now, power, draw, done)
         if lost:
@@ -199,6 +201,15 @@ class Kernel(Timing):
         for entry in waiting:
             if entry[2] == "deliver":
                 self._drop(entry, "node down")
+
+    def _sync_ending_now(self, slot: Slot) -> tuple | None:
+        """Return a blocking sync that a crash at the moment of its end has interrupted."""
+        if not any(change[1] == self.now for change in slot.disk._changes):
+            return None
+        self._works.put_back()
+        due = (row for time, _, _, row in self._coming if time == self.now and type(row) is tuple)
+        own = (row for row in due if blocks(row) and (row[3], row[6]) == (slot.name, slot.starts))
+        return min(own, default=None)
 
     def restart(self, name: str) -> None:
         """Start the process of node `name`, unless it runs already."""

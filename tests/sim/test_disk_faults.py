@@ -232,7 +232,8 @@ def test_a_torn_power_loss_leaves_some_sectors():
     assert trace.select("undone")[0].data == 1
 
 
-def test_a_write_that_waits_for_a_sync_does_not_survive_a_power_loss_as_the_sync_ends():
+@pytest.mark.parametrize("fault", [PowerLoss("a", at=2, torn=True), Crash("a", at=2)])
+def test_a_write_that_waits_for_a_sync_does_not_survive_a_fault_as_the_sync_ends(fault):
     class Writer(Node):
         def on_start(self):
             self.log(sorted(name for name in "abcdefgh" if self.disk.read(name)))
@@ -242,7 +243,7 @@ def test_a_write_that_waits_for_a_sync_does_not_survive_a_power_loss_as_the_sync
                 for name in "abcdefgh":
                     self.disk.write(name, 1)
 
-    told, trace = journal(PowerLoss("a", at=2, torn=True), Restart("a", at=60), node=Writer())
+    told, trace = journal(fault, Restart("a", at=60), node=Writer())
     assert not trace.select("synced")
     assert told == ["[]", "[]"]
 
