@@ -127,7 +127,7 @@ def _execute(cluster: Cluster, words: list[str]) -> str:
         case ["heal"]:
             cluster.heal()
         case ["save", file]:
-            _save(cluster, Path(file).expanduser())
+            _save(cluster, Path(os.path.expanduser(file)))
         case _:
             raise DsvizError(f"that is not a command; the commands are:\n{HELP}")
     return "ok"

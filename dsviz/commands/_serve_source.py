@@ -55,7 +55,7 @@ def from_python(path: Path, names: list[str] | None) -> System:
     if names is None and isinstance(namespace.get("scenario"), Scenario):
         return namespace["scenario"]
     if names is None and isinstance(namespace.get("nodes"), dict):
-        return {name: _as_node(name, node) for name, node in namespace["nodes"].items()}
+        return {name: _node(name, node) for name, node in namespace["nodes"].items()}
     classes = [
         one
         for one in namespace.values()
@@ -68,7 +68,14 @@ def from_python(path: Path, names: list[str] | None) -> System:
             f"{path} defines {found}; say which nodes to start, with a line such as "
             'nodes = {"s1": Store(), "s2": Store()}'
         )
-    return {name: finished[0]() for name in names or DEFAULT_NAMES}
+    return {name: _node(name, finished[0]) for name in names or DEFAULT_NAMES}
+
+
+def _node(name: str, node: Node | type[Node]) -> Node:
+    try:
+        return _as_node(name, node)
+    except TypeError as error:
+        raise DsvizError(f"{error}; create the nodes yourself, in a dictionary `nodes`") from None
 
 
 def is_key_value(system: System) -> bool:

@@ -133,8 +133,10 @@ class Cluster:
         """Return the process and the shown attributes of each node, as of about 20 ms ago."""
         return Status({name: NodeStatus(*row) for name, row in self._call("status").items()})
 
-    def wait_for(self, seconds: float = 10.0, /, **shown: Any) -> str:
+    def wait_for(self, seconds: float = 10.0, **shown: Any) -> str:
         """Return a running node that shows these values, as in ``wait_for(state="leader")``."""
+        if not isinstance(seconds, int | float):
+            raise DsvizError(f"name the attribute to wait for, as in wait_for(state={seconds!r})")
 
         def find(status: Status) -> str:
             running = {name: one.shown for name, one in status.items() if one.process == "running"}
@@ -165,8 +167,8 @@ class Cluster:
 
     def power_off(self, *names: str) -> None:
         """Emulate a power failure of these nodes: kill them, and discard their unsynced writes."""
-        if not names:
-            raise DsvizError(f"name the nodes that lose power, from {listed(self._plan.local)}")
+        if not names or not all(isinstance(name, str) for name in names):
+            raise DsvizError(f"name one or more of {listed(self._plan.local)}, each by itself")
         self.inject(kinds.PowerLoss(names, 0))
 
     def restart(self, name: str) -> None:
@@ -176,8 +178,8 @@ class Cluster:
 
     def pause(self, name: str, seconds: float) -> None:
         """Send a node SIGSTOP, and SIGCONT after this many real seconds. Returns at once."""
-        if not 0 < seconds < math.inf:
-            raise DsvizError(f"a pause must last more than 0 seconds, not {seconds!r}")
+        if not (isinstance(seconds, int | float) and 0 < seconds < math.inf):
+            raise DsvizError(f"a pause needs a number of seconds above 0, not {seconds!r}")
         self.inject(kinds.Pause(name, 0, seconds / self._clock.seconds_per_ms))
 
     def partition(self, group: str | Iterable[str], others: str | Iterable[str] = ()) -> None:
@@ -214,6 +216,8 @@ class Cluster:
 
     def _checked(self, fault: Fault) -> dict[str, Any]:
         """Return a fault as JSON. Raises DsvizError if it cannot be applied from here."""
+        if not isinstance(fault, Fault):
+            raise DsvizError(f"{fault!r} is not a fault; use for example Crash('s1', at=0)")
         if type(fault) not in kinds.FAULTS.values():
             raise DsvizError(
                 f"{type(fault).__name__} cannot be applied to real processes; use one of "

@@ -1,7 +1,8 @@
-"""Messages as JSON, with the sandbox's encoding of values. Decoding never makes a record type."""
+"""Messages as JSON, with the sandbox's encoding of values. A peer cannot define a record type."""
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Mapping
 from typing import Any
 
@@ -33,13 +34,17 @@ def encode(envelope: Envelope) -> bytes:
 class Decoder:
     """Reads values and messages. Its methods raise WireError for anything malformed."""
 
-    def __init__(self, types: Mapping[str, type]) -> None:
+    def __init__(self, types: Mapping[str, Any]) -> None:
         self._types = {**types, "a message": self._nested_message}
         self._shapes: dict[Shape, type[Message]] = {}
 
     def value(self, data: Any) -> Any:
         """Return what `wire.encode` wrote."""
         return wire.decode(data, self._type)
+
+    def stored(self, data: Any) -> Any:
+        """Like `value`, for the node's own files, which must stay readable whatever it wrote."""
+        return wire.decode(data, self._types.get, depth=-sys.getrecursionlimit())
 
     def frame(self, payload: bytes, src: str, dst: str) -> list[tuple[int, Message]]:
         """Return the messages of a frame, each with its event number."""

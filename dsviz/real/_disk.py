@@ -50,6 +50,17 @@ class FileDisk(Disk):
         self._records.append(("rot", file, record, byte))
         return super()._rot(file, record, byte)
 
+    def _fail(self, count: int, file: str = "") -> None:
+        if count >= 0:  # a lasting failure is applied again at each restart
+            self._records.append(("fail", count, file))
+        super()._fail(count, file)
+
+    def _adopt(self) -> None:
+        """Make durable what an earlier cluster left, whose last sync may have gone unrecorded."""
+        sync_and_close(self._begin_sync())
+        self._settle(self._serial, (), False)
+        self._fail(0)
+
     def _lose_power(self, torn: str | None) -> int:
         """Drop the unsynced changes, and return their number. `torn` seeds the torn writes."""
         self._records.append(("power", torn))
@@ -68,7 +79,7 @@ class FileDisk(Disk):
         self._flush()
         # After a failed sync, what is readable differs from what is durable in a way that only
         # the full log describes.
-        if self._file.tell() > self._limit and not self._doomed:
+        if self._file.tell() > self._limit and not (self._doomed or self._failing):
             self._compact()
         return os.dup(self._file.fileno())
 
@@ -102,6 +113,8 @@ class FileDisk(Disk):
                 raise wire.WireError("not a disk of this version of dsviz")
             for line in content[length:].split(b"\n")[:-1]:
                 number += 1
+                if b"\0" in line and b'["sync",' not in content[length + len(line) :]:
+                    break  # a real power failure can leave holes in what was not synced
                 if line[:9] != b"%08x " % zlib.crc32(line[9:]):
                     raise wire.WireError("a wrong checksum")
                 for record in wire.load(line[9:]):
@@ -116,16 +129,19 @@ class FileDisk(Disk):
 
     def _redo(self, verb: str, *fields: Any) -> None:
         if verb == "file":
-            self._durable[fields[0]] = self._decoder.value(fields[1])
+            self._durable[fields[0]] = self._decoder.stored(fields[1])
         elif verb == "sync":
             super()._settle(fields[0], tuple(fields[1]), fields[2])
+            self._failing = 0 if fields[2] else self._failing
+        elif verb == "fail":
+            super()._fail(*fields)
         elif verb == "rot":
             super()._rot(*fields)
         elif verb == "power":
             self._crash(math.inf, True, Random(fields[0]) if fields[0] else None)
         else:
             self._serial, name, value = fields
-            self._changes.append((self._serial, 0.0, verb, name, self._decoder.value(value)))
+            self._changes.append((self._serial, 0.0, verb, name, self._decoder.stored(value)))
 
 
 def sync_and_close(descriptor: int) -> None:

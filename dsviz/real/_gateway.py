@@ -110,6 +110,12 @@ class Gateway(Node):
         else:
             request.retry_at = self.now
 
+    def unexpected(self, msg: Message) -> None:
+        """Handle any other message, so that a store's mistake does not close the Redis port."""
+        print(f"{msg.src} sent {msg.kind!r}, but a reply has to be ok, fail or not_leader")
+        if request := self._attempts.get(msg.re):
+            self._finish(request, "info", None)
+
     def _attempt(self, request: Request, server: str, now: float) -> None:
         number = self._post(server, request.kind, request.fields, None)
         request.attempts.append(number)

@@ -24,13 +24,14 @@ from dsviz.real._journal import DeferredColors, Journal
 from dsviz.real._plan import Clock, Plan
 from dsviz.real._transport import MAX_QUEUE, Outbound
 from dsviz.sim._mistakes import check_result
-from dsviz.sim._watchdog import StuckHandlerError, Watchdog
+from dsviz.sim._watchdog import INTERVAL_S, StuckHandlerError, Watchdog
 from dsviz.sim.faults import DiskStall, Fault
 from dsviz.sim.kernel import Kernel
 from dsviz.sim.network import Link, Network
 from dsviz.sim.recorder import Recorder
 from dsviz.sim.slot import Slot, _is_ours, in_words
 from dsviz.sim.timing import _listed, _settled
+from dsviz.trace import plain
 
 TURN_S = 0.004  # how long events are handled before the sockets get their turn
 Row = tuple[Any, ...]
@@ -42,15 +43,20 @@ class _SocketLink(Link):
 
 
 class _Watchdog(Watchdog):
-    waiting = False  # a handler that waits for a slow disk is not stuck
+    def __init__(self, die: Callable[[str, bool], NoReturn]) -> None:
+        super().__init__(__file__)
+        self.waiting = False  # a handler that waits for a slow disk is not stuck
+        self._die = die
 
     def sample(self) -> None:
         if not self.waiting:
             super().sample()
+            if (self._samples - 2) * INTERVAL_S > self._limit and self._report:
+                self._die(f"in a blocking call\n{self._report}", False)  # it ignores interrupts
 
 
 class RealKernel(Recorder):
-    """Runs the node `name`. `die` ends the process, and gets the error of a handler."""
+    """Runs the node `name`. `die` ends the process, given an error and whether it is recorded."""
 
     def __init__(
         self,
@@ -58,7 +64,7 @@ class RealKernel(Recorder):
         name: str,
         starts: int,
         decoder: _codec.Decoder,
-        die: Callable[[str], NoReturn],
+        die: Callable[[str, bool], NoReturn],
     ) -> None:
         super().__init__(plan.nodes, plan.network, plan.seed, (), plan.sync_ms)
         self._plan, self._decoder, self._die = plan, decoder, die
@@ -66,6 +72,8 @@ class RealKernel(Recorder):
         self.index = list(plan.nodes).index(name)
         slot.starts = starts - 1
         slot.disk = self._disk = FileDisk(self, slot, plan.sync_ms, plan.disk_file(name), decoder)
+        if starts == 1:
+            self._disk._adopt()
         for dst, other in self.slots.items():
             network = Network(0.0) if dst == name else plan.network
             slot.links[dst] = _SocketLink(network, plan.seed + starts - 1, name, other, {})
@@ -76,7 +84,7 @@ class RealKernel(Recorder):
         self._loop = asyncio.get_running_loop()
         self._alarm: asyncio.TimerHandle | None = None
         self._syncer = ThreadPoolExecutor(1)  # one thread, so that syncs end in order
-        self._guard = _Watchdog(__file__)
+        self._guard = _Watchdog(die)
         self._active: dict[int, Fault] = {}
         self._backlog = 0  # bytes of messages that have arrived and are not yet due
 
@@ -175,10 +183,17 @@ class RealKernel(Recorder):
         except Exception as error:
             self._crash(_explained(error))
 
+    def shown(self) -> dict[str, Any]:
+        """Return the attributes that the node shows, as JSON."""
+        try:
+            return {name: plain(getattr(self.slot.node, name, None)) for name in self.slot.shows}
+        except Exception as error:
+            self._crash(_explained(error))
+
     def _crash(self, error: str) -> NoReturn:
         self._record("crash", self.slot.name, error)
         self._flush()
-        self._die(error)
+        self._die(error, True)
 
     def effect(self, slot: Slot, what: str, data: Any) -> None:
         if self._journal:

@@ -69,7 +69,7 @@ def _rows(entries: list[Any], decoder: Decoder, faults: list[Fault], end: float)
             seq, what, node, data, info, cause = fields
             if what in ("start", "crash"):
                 lives[node].append((time, what))
-            yield (time, seq, what, node, None, decoder.value(data), info, cause)
+            yield (time, seq, what, node, None, decoder.stored(data), info, cause)
         elif kind == "arrival" and fields[0] in pending:
             message, cause, _ = pending.pop(fields[0])
             yield _message_row(time, fields[0], "deliver", message, cause, fields[1])

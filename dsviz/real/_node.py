@@ -22,7 +22,6 @@ from dsviz.real._redis import RedisServer
 from dsviz.real._transport import Listener
 from dsviz.sim.faults import fault_from_dict
 from dsviz.sim.slot import in_words
-from dsviz.trace import plain
 
 REPORT_S = 0.02
 MAX_OUTPUT = 20_000  # characters per report
@@ -99,8 +98,7 @@ class NodeProcess:
         self._kernel.wake()
 
     def _report(self) -> None:
-        slot = self._kernel.slot
-        shown = {name: plain(getattr(slot.node, name, None)) for name in slot.shows}
+        shown = self._kernel.shown()
         if shown != self._shown or self._output.text:
             self._supervisor.send(shown=shown, output=self._output.text)
             self._shown, self._output.text = shown, ""
@@ -111,7 +109,7 @@ class NodeProcess:
             self._die(problem, False)
         print(f"a connection failed: {problem}")  # asyncio has closed it
 
-    def _die(self, error: str, recorded: bool = True) -> NoReturn:
+    def _die(self, error: str, recorded: bool) -> NoReturn:
         self._supervisor.send(error=error, recorded=recorded, output=self._output.text)
         os._exit(1)
 

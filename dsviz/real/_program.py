@@ -9,7 +9,7 @@ import pickle
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import is_dataclass
+from dataclasses import fields, is_dataclass
 from enum import Enum
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
@@ -21,7 +21,8 @@ from dsviz.errors import DsvizError
 from dsviz.real._plan import Plan
 
 FILE = "program.pickle"
-Types = dict[str, type]
+#: By name: an enum, or the named tuples and dataclasses of that name by their fields.
+Types = dict[str, Any]
 
 
 class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
@@ -91,7 +92,15 @@ def _record_types(found: list[Any], copied: set[str]) -> Types:
         standard = str(name).partition(".")[0] in sys.stdlib_module_names
         if name in sys.modules and name not in copied and not standard:
             candidates += vars(sys.modules[name]).values()
-    return {one.__name__: one for one in reversed(candidates) if _is_record(one)}
+    types: Types = {}
+    for one in filter(_is_record, candidates):
+        known = types.setdefault(one.__name__, one if issubclass(one, Enum) else {})
+        if isinstance(known, dict) and not issubclass(one, Enum):
+            members = [field.name for field in fields(one)] if is_dataclass(one) else one._fields
+            known.setdefault(tuple(members), one)
+        elif known is not one and one in found:
+            raise DsvizError(f"the nodes use two types named {one.__name__}; rename one of them")
+    return types
 
 
 def _is_record(value: Any) -> bool:

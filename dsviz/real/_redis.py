@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+import json
+from collections import defaultdict
 from collections.abc import Generator
 from typing import Any, cast
 
@@ -13,6 +15,9 @@ from dsviz.real._kernel import RealKernel
 from dsviz.real._transport import Reader
 
 MAX_CLIENTS = 200  # macOS allows a process 256 open files by default
+MAX_REQUEST = 60_000  # bytes of JSON, so that a batch of 256 requests fits into one message
+TOO_LARGE = resp.error(f"ERR a key and its value may have at most {MAX_REQUEST:,} bytes as JSON")
+NO_TRANSACTIONS = resp.error("ERR there are no transactions; use pipeline(transaction=False)")
 UNKNOWN = resp.error(
     f"UNKNOWN the outcome is unknown: no server confirmed the request within {TIMEOUT_S:g} "
     "seconds, so it may or may not take effect"
@@ -31,6 +36,8 @@ class RedisServer:
         self.kernel = kernel
         self.gateway = cast(Gateway, kernel.slot.node)
         self.clients = 0
+        handlers = defaultdict(lambda: self.gateway.unexpected, kernel.slot.handlers)
+        kernel.slot.handlers = cast(Any, handlers)
 
     def __call__(self) -> Reader:
         return _Connection(self)
@@ -50,7 +57,7 @@ class _Connection(Reader):
         self._buffer = bytearray()
         self._running: Command | None = None
         self._protocol = 2
-        self._blocked = self._ended = False
+        self._blocked = self._ended = self._in_transaction = False
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         self._transport = cast(asyncio.Transport, transport)
@@ -129,6 +136,12 @@ class _Connection(Reader):
 
     def _command(self, name: bytes, arguments: list[str]) -> Command:
         null = b"$-1\r\n" if self._protocol == 2 else b"_\r\n"
+        if name == b"MULTI" or self._in_transaction:  # none of its commands may take effect
+            self._in_transaction = name not in (b"EXEC", b"DISCARD")
+            return NO_TRANSACTIONS
+        could_be_large = sum(map(len, arguments)) > MAX_REQUEST // 20
+        if could_be_large and len(json.dumps(arguments)) > MAX_REQUEST:
+            return TOO_LARGE
         match name, arguments:
             case b"SET", [key, value]:
                 yield "put", key, value
@@ -137,9 +150,9 @@ class _Connection(Reader):
                 found = yield "get", key, None
                 return null if found is None else resp.bulk(found)
             case b"SET", [key, value, option] if option.upper() == "NX":
-                return null if (yield "cas", key, (None, value)) is False else resp.OK
+                return _swap_reply((yield "cas", key, (None, value)), null)
             case b"SET", [key, value, option, old] if option.upper() == "IFEQ":
-                return null if (yield "cas", key, (old, value)) is False else resp.OK
+                return _swap_reply((yield "cas", key, (old, value)), null)
             case b"DEL" | b"EXISTS", [_, *_]:
                 count = 0
                 for key in arguments:
@@ -180,3 +193,9 @@ class _Connection(Reader):
     def _map(self, items: dict[str, bytes]) -> bytes:
         head = b"*%d\r\n" % (2 * len(items)) if self._protocol == 2 else b"%%%d\r\n" % len(items)
         return head + b"".join(resp.bulk(key) + value for key, value in items.items())
+
+
+def _swap_reply(matched: object, null: bytes) -> bytes:
+    if not isinstance(matched, bool):
+        return resp.error("UNKNOWN the outcome is unknown: on_cas has to reply with True or False")
+    return resp.OK if matched else null

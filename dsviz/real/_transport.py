@@ -11,6 +11,7 @@ import asyncio
 import hashlib
 import hmac
 import os
+import socket
 import time
 from collections import deque
 from collections.abc import Callable
@@ -83,7 +84,9 @@ class Outbound:
         if not self._size:
             return
         lines, self._lines = self._lines, []
-        count, now = BATCH if self._size <= MAX_MESSAGE else 1, time.monotonic()
+        # Messages that are within a frame's limits one by one could exceed them together.
+        apart = self._size > MAX_MESSAGE or any(b'{"z":' in line for line in lines)
+        count, now = 1 if apart else BATCH, time.monotonic()
         for first in range(0, len(lines), count):
             self._payloads.append((now, b",".join(lines[first : first + count])))
         if self._open is None or self._open[0].is_closing():
@@ -128,6 +131,10 @@ class Outbound:
             async with asyncio.timeout(HANDSHAKE_S):
                 reader, writer = await asyncio.open_connection(*self._plan.addresses[self._dst])
                 signer = Signer(self._plan.secret, await reader.readexactly(NONCE), self._dst)
+            if self._dst not in self._plan.local and hasattr(socket, "TCP_USER_TIMEOUT"):
+                # After an outage of the network, reconnecting is faster than TCP's backoff.
+                option = (socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 5_000)
+                writer.get_extra_info("socket").setsockopt(*option)
             writer.write(signer.frame(self._src.encode()))
             self._open = writer.transport, signer
             self.flush()

@@ -210,7 +210,7 @@ def test_a_stuck_learner_gets_marked_lines_hints_and_the_solution(context, site,
     lab.run("finish")
     assert "class Server(" in downloaded(lab.page, tmp_path, "Save as a file").read_text()
     lab.run("processes")
-    expect(lab.cell("processes")).to_contain_text("a recording of the reference solution")
+    lab.cell("processes").get_by_text("a recording of the reference solution").wait_for()
     assert set(Watched(lab.cell("processes")).lamp_states()) == {"ok"}
     lab.run("playground")
     player = Watched(lab.cell("playground"))

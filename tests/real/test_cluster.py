@@ -111,11 +111,12 @@ def test_the_queue_for_a_paused_node_is_bounded():
         assert cluster.status()["b"].shown["received"] < 60
 
 
-def test_a_handler_that_does_not_return_is_named(monkeypatch):
+@pytest.mark.parametrize("naps", [1, 1000])
+def test_a_handler_that_does_not_return_is_named(monkeypatch, naps):
     class Waits(Node):
         def on_start(self):
-            for _ in range(1000):
-                time.sleep(0.01)
+            for _ in range(naps):
+                time.sleep(100 / naps)
 
     monkeypatch.setenv("DSVIZ_HANDLER_SECONDS", "0.5")
     with Cluster({"n": Waits}) as cluster:

@@ -54,9 +54,10 @@ def test_random_changes_syncs_crashes_and_compactions(seed, tmp_path, monkeypatc
 VERSION_1 = b'dsviz disk 1\ndee5cea0 [["write",1,"x",{"t":[1,"a"]}],["sync",1,[],false]]\n'
 
 
-def test_version_1_opens_and_a_half_written_line_is_dropped(tmp_path):
+@pytest.mark.parametrize("tail", [b'12345678 [["wri', b"\0\0\0]]\n"])
+def test_version_1_opens_and_a_half_written_line_is_dropped(tail, tmp_path):
     path = tmp_path / "n.disk"
-    path.write_bytes(VERSION_1 + b'12345678 [["wri')
+    path.write_bytes(VERSION_1 + tail)
     disk = opened(path)
     assert (disk.read("x"), disk.unsynced) == ([1, "a"], 0)
     assert closed(disk).read_bytes() == VERSION_1

@@ -104,3 +104,28 @@ def test_the_quorum_register_serves_redis_clients_without_one_replica():
         assert (client.get("x"), client.delete("x"), client.get("x")) == (b"one", 1, None)
         with pytest.raises(valkey.ResponseError, match="needs a handler on_cas"):
             client.set("x", 1, nx=True)
+
+
+def test_a_refused_command_has_no_effect(cluster):
+    client = client_of(cluster)
+    with pytest.raises(valkey.ResponseError, match="transaction=False"):
+        client.pipeline().set("refused", 1).execute()
+    with pytest.raises(valkey.ResponseError, match="at most 60,000 bytes"):
+        client.set("refused", b"\xff" * 11_000)
+    assert client.get("refused") is None
+
+
+def test_a_wrong_reply_ends_only_its_request():
+    class Confused(Store):
+        def on_delete(self, msg):
+            self.reply(msg, "not_found")
+
+        def on_cas(self, msg):
+            self.reply(msg, "ok")
+
+    with Cluster({"db": Confused}, redis=True) as cluster:
+        client = client_of(cluster)
+        for command in ("DEL x", "SET x 1 NX"):
+            with pytest.raises(valkey.ResponseError, match="the outcome is unknown"):
+                client.execute_command(*command.split())
+        assert client.set("x", 1)

@@ -92,14 +92,22 @@ def test_a_restart_is_a_new_process_with_the_faults_of_its_clock_and_disk():
     assert [event.data for event in trace.select("log")] == ["flushed 1"] * 2
 
 
+def test_a_disk_failure_waits_for_the_next_sync_across_restarts_and_strikes_once():
+    faults = [f.DiskFailure("n", 80), f.Crash("n", 150), f.Restart("n", 160)]
+    faults += [f.Crash("n", 350), f.Restart("n", 360)]
+    trace = real.run(Scenario("probe", {"n": Probe}, 550), faults=faults)
+    assert ["error" in event.data for event in trace.select("log")] == [False, True, False]
+
+
 def test_values_keep_their_types_and_ids_stay_unique_across_restarts():
-    Pair, Color = namedtuple("Pair", "a b"), enum.Enum("Color", "RED")
+    Pair, Color = namedtuple("Pair", "a b"), enum.Flag("Color", "RED BLUE")
+    namesake = namedtuple("Pair", "c")(1)
 
     @dataclass(frozen=True)
     class Row:
         cells: list
 
-    value = (Pair(1.5, b"\xff"), Color.RED, Row([1]), {(1, 2): frozenset("é")}, 10**30)
+    value = (Pair(1.5, b"\xff"), namesake, Color(3), Row([1]), {(1, 2): frozenset("é")}, 10**30)
 
     class Echo(Node):
         def on_start(self):

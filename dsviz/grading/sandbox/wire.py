@@ -218,6 +218,8 @@ def _list(data: Any) -> list:
 
 def _record(tag: str, name: str, names: tuple[str, ...], real: Any) -> Callable:
     """Return what makes a named tuple or a dataclass: the real type, or a look-alike."""
+    if type(real) is dict:  # the types of this name, by their fields
+        real = real[names]
     if real is not None:
         if tag == "n":
             return real
@@ -245,7 +247,7 @@ def _look_alike(tag: str, name: str, names: tuple[str, ...]) -> Callable:
 def _member(base: str, name: str, member: str, value: Any, types: Types) -> Any:
     real = types(name)
     if real is not None:
-        return real[member]
+        return real[member] if member in real.__members__ else real(value)  # combined flags
     return _look_alike_member(base, as_name(name), as_name(member), json.dumps(value))
 
 
