@@ -34,6 +34,7 @@ KINDS = (
     Kind("store", key_value(), ("get", "put", "read", "cas"), NUMBERS, (None, ELSE, *NUMBERS)),
     Kind("append", key_value(""), ("get", "append", "append"), TEXTS, ("zz", *WORDS)),
     Kind("all", key_value(""), ("get", "put", "append", "cas"), TEXTS, ("zz", *WORDS)),
+    Kind("delete", key_value(), ("get", "put", "delete", "cas"), NUMBERS, (None, ELSE, *NUMBERS)),
 )
 
 
@@ -103,7 +104,7 @@ def _begun(
     value: Any = None
     if f == "cas":
         value = [kind.values[choose.below(len(kind.values))] for _ in range(2)]
-    elif f not in ("read", "get"):
+    elif f not in ("read", "get", "delete"):
         value = kind.values[choose.below(len(kind.values))]
     key = keys[choose.below(len(keys))] if len(keys) > 1 else keys[0]
     lost = choose.below(12) == 11
@@ -123,6 +124,8 @@ def _take_effect(op: dict, states: dict) -> None:
         op["result"] = states[key]
     elif f in ("write", "put"):
         states[key] = value
+    elif f == "delete":
+        op["result"], states[key] = states[key] is not None, None
     elif f == "append":
         states[key] = (states[key] or "") + value
     elif states[key] == value[0]:
@@ -153,6 +156,8 @@ def spoilt(choose: Tape | Dice, ops: list[Operation], kind: Kind) -> list[Operat
         changed = replace(op, result=op.result[:-1] if shorter else value)
     elif op.f == "cas":
         changed = replace(op, status={"ok": "fail", "fail": "ok"}.get(op.status, op.status))
+    elif op.f == "delete":
+        changed = replace(op, result=not op.result) if op.status == "ok" else op
     else:
         changed = replace(op, value=value)
     return [*ops[:index], changed, *ops[index + 1 :]]

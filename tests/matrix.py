@@ -167,7 +167,9 @@ def mutants(lab: Lab, every: int = 1) -> list[Mutant]:
 
     cells = solution(lab).code()
     found: dict[str, Mutant] = {}
-    for cell in dict.fromkeys(lab.classes.values()):
+    # A starter cell holds another lab's code, which that lab's mutants cover.
+    answered = [step.id for step in lab._guide.steps] if lab._guide else lab.classes.values()
+    for cell in dict.fromkeys(answered):
         nodes = list(ast_nodes(get_ast(cells[cell])))  # mutate_code parses anew at every call
         for operator_name in sorted(operator_names())[::every]:
             operator = get_operator(operator_name)

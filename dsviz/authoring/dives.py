@@ -51,6 +51,7 @@ def notebooks(root: Path = ROOT) -> Iterator[Lesson]:
     named = [f"deep-dives/{dive.slug}/{part}" for dive in dives().values() for part in PARTS]
     designs = sorted((root / "course").glob(f"deep-dives/*/{DESIGN}.ipynb"))
     named += [f"deep-dives/{path.parent.name}/{DESIGN}" for path in designs]
+    named += [path.stem for path in (root / "course").glob("capstone.ipynb")]
     games = sorted((root / "course" / "games").glob("*.ipynb"))
     for name in [*named, *(f"games/{path.stem}" for path in games)]:
         path = root / "course" / f"{name}.ipynb"

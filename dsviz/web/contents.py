@@ -75,6 +75,7 @@ def contents(pages: Sequence[Page]) -> dict[str, list[Entry]]:
     for caption, among in parts().items():
         found[caption] = starting(*(f"course/{one.slug}.html" for one in among))
     found["Deep dives"] = _dives(starting("course/deep-dives/"))
+    found["Capstone"] = starting("course/capstone.html")
     found["Games"] = starting("course/games/")
     found["Labs"] = folded("All labs", LABS, "labs/")
     found["Reference"] = folded("Review sheets", BOOKLET, "review/") + starting(GLOSSARY)

@@ -3,6 +3,7 @@
 import pytest
 from marked import solution
 
+from dsviz.content import dives
 from dsviz.grading.kit.game_day import game_day
 from dsviz.grading.lab import all_labs
 from dsviz.grading.source import compiled, executed
@@ -21,7 +22,7 @@ def test_the_day_is_faster_and_strikes_only_who_is_there():
     ]
 
 
-@pytest.mark.parametrize("slug", [slug for slug in all_labs() if slug[0].isalpha()])
+@pytest.mark.parametrize("slug", dives())
 def test_the_hidden_check_has_the_game_day_at_its_own_seeds(slug):
     lab = all_labs()[slug]
     [hidden] = [check for check in lab.checks if not check.visible]

@@ -141,7 +141,7 @@ SEVERAL = [lab for lab in all_labs().values() if len(set(lab.classes.values())) 
 
 @pytest.mark.parametrize("lab", SEVERAL, ids=lambda lab: lab.slug)
 def test_the_first_class_alone_earns_points_but_does_not_pass(lab):
-    first = next(iter(lab.classes.values()))
+    first = lab._guide.steps[0].id if lab._guide else next(iter(lab.classes.values()))
     code = Submission(lab, unsolved(lab) | {first: solution(lab).cells[first]}).code()
     classes = executed(compiled(code))
 

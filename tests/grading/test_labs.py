@@ -159,7 +159,7 @@ def test_the_points_add_up(lab):
     assert lab.points == 10
     assert 4 <= sum(check.points for check in lab.checks if check.visible) <= 8
     slug = lab.slug
-    assert re.match(r"([0-9]{2}|[A-E])-[a-z]", slug)
+    assert re.match(r"([0-9]{2}|[A-F])-[a-z]", slug)
     assert lab_named(slug) is lab
 
 

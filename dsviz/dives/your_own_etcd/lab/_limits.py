@@ -17,6 +17,7 @@ PROMPT = "batches do not linger"
 SENDS_ONCE = "entries are not sent over and over"
 SEARCHES = "repair takes few round trips"
 COMPACTS = "disk use is bounded"
+DISCARDS = "old entries are discarded"
 
 MOST_WRITTEN, MOST_STORED = 2 * PUTS, 30  # values
 BURST_PUTS = 3 * BURST
@@ -53,6 +54,18 @@ def disk_is_bounded(trace: Trace) -> Verdict:
             said = f"a server's disk held {count} values at {step.time:,.0f} ms"
             return step.violation(COMPACTS, f"{said}, although the store has only 3 keys")
     return _kept(COMPACTS)
+
+
+def memory_is_bounded(trace: Trace) -> Verdict:
+    """Check that the leader no longer has, and so cannot send, entries from long ago."""
+    for step in timeline(trace) if trace.name == COMPACTING else ():
+        if step.sends("append_entries") and step.field("entries"):
+            first = (field(step.data, "prev_log_index", int) or 0) + 1
+            committed = field(step.data, "leader_commit", int) or 0
+            if committed - first >= MOST_STORED:
+                but = f"although it had committed {committed} entries"
+                return step.violates(DISCARDS, f"still had entry {first} in its log", but)
+    return _kept(DISCARDS)
 
 
 def rests_when_idle(trace: Trace) -> Verdict:

@@ -108,7 +108,7 @@ DURABLE = (
 )
 GROUPING = (*DURABLE, limits.shares_syncs, limits.answers_promptly)
 BATCHING = (*GROUPING, limits.sends_entries_once, limits.repairs_quickly)
-JUDGED = (*BATCHING, limits.disk_is_bounded, followers_catch_up)
+JUDGED = (*BATCHING, limits.disk_is_bounded, limits.memory_is_bounded, followers_catch_up)
 
 RULES = {
     RESULTS: Rule(1, "Does every path return a result, for a retry too?"),
@@ -128,6 +128,7 @@ RULES = {
     limits.SENDS_ONCE: Rule(7, "Had the follower confirmed the previous message?"),
     limits.SEARCHES: Rule(8, "How far does the leader go back after each rejection?"),
     limits.COMPACTS: Rule(9, "Which records does a snapshot make unnecessary?"),
+    limits.DISCARDS: Rule(9, "Is the log in memory compacted too, even if a follower is down?"),
     CATCHES_UP: Rule(10),
     "no errors": Rule(11),
     "comes to rest": Rule(11),

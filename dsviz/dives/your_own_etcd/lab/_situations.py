@@ -20,7 +20,17 @@ from dsviz.dives.your_own_etcd.lab._cluster import (
 from dsviz.dives.your_own_etcd.lab._properties import ANSWERED, CATCHES_UP, JUDGED
 from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
-from dsviz.sim.faults import Crash, Cut, Delay, DiskStall, Fault, Partition, PowerLoss, Restart
+from dsviz.sim.faults import (
+    Crash,
+    Cut,
+    Delay,
+    DiskStall,
+    Fault,
+    Partition,
+    Pause,
+    PowerLoss,
+    Restart,
+)
 from dsviz.sim.node import Op
 
 RUNS = Setting(mixed, JUDGED, ("Store",))
@@ -79,7 +89,7 @@ ZERO = Situation(
     "Do you tell a missing key from one whose value is false in Python?",
     setting=_script(
         Op("put", "n", 1000, at=80),
-        Op("cas", "n", (1000, 0)),
+        Op("cas", "n", (int("1000"), 0)),  # an equal value, but another object
         Op("get", "n"),
         Op("cas", "n", (None, 1)),
         Op("delete", "n"),
@@ -137,8 +147,12 @@ UNSYNCED = Situation(
 OVERWRITTEN = Situation(
     "a server restarts after its entries were overwritten",
     "The file has both the old entries and their replacements. Which ones end up in the log?",
-    lambda at: [Partition(("s1",), ("s2", "s3"), 95, 150), *_power_cycle(340, "s1")],
-    setting=_script(*_puts(3), Op("get", "k2", at=420)),
+    lambda at: [
+        Partition(("s1",), ("s2", "s3"), 95, 150),
+        Partition(("c1",), SERVERS, 105, 300),  # so that the log ends with the replacement
+        *_power_cycle(340, "s1"),
+    ],
+    setting=SINGLE,
 )
 VOTES = from_lab_11("a follower loses power after", "a candidate loses")
 COPIES = from_lab_11("a follower loses power and", "the leader loses power")
@@ -147,6 +161,12 @@ LEADER_CHANGES = from_lab_11("a follower with a stale log", "the leader changes 
 # Batching
 
 LOAD = Situation("three bursts of 32 puts", "", setting=BURSTY)
+DEPOSED_WITH_A_BATCH = Situation(
+    "the leader is deposed before it flushes a batch",
+    "A message from a later term arrived before the timer fired. May this server still append?",
+    lambda at: [Pause("s1", 97, 150)],
+    setting=SINGLE,
+)
 FAR_BEHIND = Situation(
     "a follower is 96 entries behind a new leader",
     "Does the leader go back further after each rejection, and try again at once?",
@@ -159,6 +179,7 @@ FAR_BEHIND = Situation(
 GROWING = Situation(
     "40 puts with snapshots", "", setting=replace(RUNS, cluster=partial(steady, OFTEN))
 )
+FOLLOWER_DOWN = replace(GROWING, name="a follower stays down", faults=lambda at: [Crash("s3", 75)])
 RESTART_FROM_SNAPSHOT = Situation(
     "all servers restart from their snapshots, and a client retries",
     "The early entries are gone. Does the snapshot bring back both the data and the sessions?",
@@ -176,7 +197,8 @@ AHEAD_OF_SNAPSHOT = Situation(
 LEFT_BEHIND = Situation(
     "a follower needs entries that the leader has discarded",
     "Does the follower load the snapshot, and confirm its index?",
-    lambda at: [Crash("s3", 75), Restart("s3", 370)],
+    lambda at, ms: [Crash("s3", 75 + ms), Restart("s3", 370)],
+    after=(0, 93),  # it lacks many discarded entries, or only the last one
     setting=_script(*_puts(18), Op("get", "k0", at=450)),
 )
 INSTALLS_AND_LEADS = Situation(
@@ -194,18 +216,29 @@ INSTALLS_AND_LEADS = Situation(
 LATE_SNAPSHOT = Situation(
     "a snapshot arrives after the follower has caught up",
     "The follower has confirmed later entries since this snapshot was sent. Does it keep them?",
-    # s3 rejects a heartbeat, and the rejection is held up until only the snapshot is delayed.
-    lambda at, ms: [
+    # The first delay holds back s3's rejection, so that the second one hits the snapshot.
+    lambda at: [
         Crash("s3", 75),
         Restart("s3", 370),
         Delay(30, "s3", "s1", 370, 30),
-        Delay(ms, "s1", "s3", 400, 30),
+        Delay(190, "s1", "s3", 400, 30),
     ],
-    after=(190, 450),  # s3 still has the snapshot's last entry, or has compacted it
-    setting=_script(*_puts(44)),
+    setting=_script(*_puts(18), Op("put", "x", "a", at=450)),
 )
-SNAPSHOTS = (GROWING, RESTART_FROM_SNAPSHOT, AHEAD_OF_SNAPSHOT)
-INSTALLS = (LEFT_BEHIND, INSTALLS_AND_LEADS, LATE_SNAPSHOT)
+SNAPSHOT_AFTER_RESTART = Situation(
+    "a late snapshot reaches a follower that has just restarted",
+    "Its commit index is low again, but its log goes beyond the snapshot. Does it keep that log?",
+    lambda at: [
+        *LATE_SNAPSHOT.faults(at),
+        Delay(60, "s3", "s1", 470, 60),
+        Delay(220, "s1", "s3", 530, 25),  # the leader's second snapshot
+        Delay(70, "s1", "s3", 735, 65),  # no heartbeat overtakes it
+        *_power_cycle(740, "s3"),
+    ],
+    setting=_script(*_puts(16), Op("put", "x", "a", at=450), Op("put", "x", "b", at=660)),
+)
+SNAPSHOTS = (GROWING, FOLLOWER_DOWN, RESTART_FROM_SNAPSHOT, AHEAD_OF_SNAPSHOT)
+INSTALLS = (LEFT_BEHIND, INSTALLS_AND_LEADS, LATE_SNAPSHOT, SNAPSHOT_AFTER_RESTART)
 
 MOVES = (
     Lose(),
@@ -232,7 +265,7 @@ GRADED = (
     situations(RUNS, "requests and retries", 1, *REQUESTS),
     situations(RUNS, "failover", 1, IDLE_FAILOVER, DEPOSED, *LEADER_CHANGES),
     situations(RUNS, "write-ahead log", 1, STEADY, *RECOVERIES),
-    situations(RUNS, "batching", 1, LOAD, FAR_BEHIND),
+    situations(RUNS, "batching", 1, LOAD, DEPOSED_WITH_A_BATCH, FAR_BEHIND),
     situations(RUNS, "snapshots", 1, *SNAPSHOTS, *INSTALLS, AIMED),
 )
 HIDDEN = hidden(RUNS, "random faults (hidden)", 3, STORM, *GRADED)

@@ -22,6 +22,7 @@ def _step(id: str, cls: str, properties: tuple[Property, ...], *situations: Situ
 
 
 RETRIES = (runs.LOST_RESPONSE, runs.LATE_REQUEST, runs.RETRY_ELSEWHERE)
+BATCHES = (runs.LOAD, runs.STEADY, runs.DEPOSED_WITH_A_BATCH)
 CHECKS = (
     _step("execute", "KeyValue", SERVING, runs.PUT_AND_GET),
     _step("swap", "StateMachine", SERVING, runs.LOCK, runs.ZERO, runs.CALM),
@@ -29,7 +30,7 @@ CHECKS = (
     _step("takeover", "FailoverStore", TAKING_OVER, runs.IDLE_FAILOVER, runs.DEPOSED),
     _step("append", "WalWriter", DURABLE, runs.STEADY, runs.IDLE_FAILOVER),
     _step("recover", "WalReader", DURABLE, *runs.RECOVERIES),
-    _step("group", "GroupCommitter", GROUPING, runs.LOAD, runs.STEADY, *runs.COPIES),
+    _step("group", "GroupCommitter", GROUPING, *BATCHES, *runs.COPIES),
     _step("batch", "BatchSender", BATCHING, runs.LOAD, runs.STEADY, *runs.LEADER_CHANGES),
     _step("search", "FastRepairer", BATCHING, runs.FAR_BEHIND, *runs.LEADER_CHANGES),
     _step("snapshot", "Snapshotter", JUDGED, *runs.SNAPSHOTS),
