@@ -191,7 +191,11 @@ ELSEWHERE = {
     ),
     ("C-ordering-service", "checkpoint"): ("concepts/cqrs/nodes.py",),
 }
+# The capstone starts from a working Raft, which lacks lab 11's steps for retries and reads.
+CAPSTONE = "dsviz/notebooks/labs/F-your-own-etcd/F-your-own-etcd.ipynb"
+STARTER = ("vote", "win", "remember", "replicate", "commit")
 TAUGHT = {
+    *(("11-consensus", step, CAPSTONE) for step in STARTER),
     *(
         (slug, step, f"dsviz/notebooks/course/{slug}.ipynb")
         for slug, steps in REBUILT.items()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dsviz.dives.your_own_etcd.lab._demo import BENCHMARK, DEMO
+from dsviz.dives.your_own_etcd.lab._hints import HINTS
 from dsviz.dives.your_own_etcd.lab._properties import RULES
 from dsviz.dives.your_own_etcd.lab._situations import GRADED, HIDDEN
 from dsviz.dives.your_own_etcd.lab._steps import CHECKS
@@ -33,5 +34,6 @@ LAB = stepwise_lab(
     ),
     visible_seeds=(1, 2, 3),
     hidden_seeds=tuple(range(100, 108)),
+    hints=HINTS,
     rules=RULES,
 )

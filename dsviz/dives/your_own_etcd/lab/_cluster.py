@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from random import Random
 
 from dsviz.concepts.consensus.lab._cluster import SERVERS
@@ -16,6 +17,7 @@ from dsviz.sim.scenario import Scenario
 WITHIN = 600  # ms for a response, counted from the request or the last fault
 OFTEN, NEVER = 8, 2000  # values of snapshot_every
 PUTS, BURST = 40, 32
+CROWD = "app"  # the client that never retries
 
 # The names of the scenarios that have properties of their own.
 ONE_WRITE, BURSTS = "one write", "bursts of writes"
@@ -34,6 +36,13 @@ def scripted(operations: tuple[Op, ...], classes: Classes, seed: int, over: floa
     """Return a run in which one client does these operations."""
     end = max(over, *(op.at or 0 for op in operations)) + WITHIN
     return store("one client", classes, {"c1": Session(operations=operations)}, end)
+
+
+def with_a_burst(operations: tuple[Op, ...], classes: Classes, seed: int, over: float) -> Scenario:
+    """Return the same with a burst of puts that reaches s1 just after 100 ms."""
+    scenario = scripted(operations, classes, seed, over)
+    puts = tuple(Op("put", f"a{i}", i, "s1", 100) for i in range(BURST))
+    return replace(scenario, nodes={CROWD: Crowd(operations=puts), **scenario.nodes})
 
 
 def one_write(classes: Classes, seed: int, over: float) -> Scenario:
@@ -75,4 +84,4 @@ def bursts(classes: Classes, seed: int, over: float) -> Scenario:
     """Return three bursts of four puts per ms, each at another point between two heartbeats."""
     times = (start + i / 4 for start in (100, 147, 194) for i in range(BURST))
     puts = tuple(Op("put", f"k{i}", i, "s1", at) for i, at in enumerate(times))
-    return store(BURSTS, classes, {"app": Crowd(operations=puts)}, over + WITHIN, NEVER)
+    return store(BURSTS, classes, {CROWD: Crowd(operations=puts)}, over + WITHIN, NEVER)

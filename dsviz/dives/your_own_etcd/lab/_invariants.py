@@ -50,9 +50,7 @@ def keeps_what_it_confirmed(trace: Trace) -> Verdict:
                 confirmed[step.node, term] = max(index, field(step.data, "match_index", int) or 0)
             elif index and requests.get(step.data.re) == (term, index):
                 did = f"rejected a request with prev_log_index={index}"
-                return step.violates(
-                    REMEMBERS, did, "so it has lost an entry that it had confirmed"
-                )
+                return step.violates(REMEMBERS, did, "so it lacks an entry that it had confirmed")
     return Verdict(REMEMBERS, "ok", "No follower lost an entry that it had confirmed.")
 
 

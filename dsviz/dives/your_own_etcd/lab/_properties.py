@@ -13,7 +13,7 @@ from dsviz.concepts.consensus.lab._invariants import ONE_VOTE, one_vote_per_term
 from dsviz.concepts.consensus.lab._properties import SAVED, one_leader
 from dsviz.dives.your_own_etcd.lab import _invariants as invariants
 from dsviz.dives.your_own_etcd.lab import _limits as limits
-from dsviz.dives.your_own_etcd.lab._cluster import BURSTS, ONE_WRITE, WITHIN
+from dsviz.dives.your_own_etcd.lab._cluster import CROWD, ONE_WRITE, WITHIN
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Property
@@ -48,7 +48,7 @@ def is_linearizable(trace: Trace) -> Verdict:
 def requests_are_answered(trace: Trace) -> Verdict:
     """Check the deadline of each request from a client that retries."""
     calm = last_fault(trace)
-    for op in trace.history() if trace.name != BURSTS else ():
+    for op in (op for op in trace.history() if op.process != CROWD):
         due = max(calm, op.call_ms or 0.0) + WITHIN
         if due <= trace.duration and (op.status != "ok" or (op.return_ms or 0.0) > due):
             said = f"the {op.f} that {op.process} sent at {op.call_ms:,.0f} ms had no result"

@@ -16,6 +16,7 @@ from dsviz.dives.your_own_etcd.lab._cluster import (
     one_write,
     scripted,
     steady,
+    with_a_burst,
 )
 from dsviz.dives.your_own_etcd.lab._properties import ANSWERED, CATCHES_UP, JUDGED
 from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
@@ -237,8 +238,36 @@ SNAPSHOT_AFTER_RESTART = Situation(
     ],
     setting=_script(*_puts(16), Op("put", "x", "a", at=450), Op("put", "x", "b", at=660)),
 )
+MISSED_DELETE = Situation(
+    "a follower misses a delete, installs a snapshot, and becomes the leader",
+    "The key is in its old data, but not in the snapshot. Does loading replace the data?",
+    lambda at: [Crash("s2", 220), Restart("s2", 480), Crash("s1", 540)],
+    setting=_script(
+        *_puts(10), Op("delete", "k0"), *_puts(24)[10:], Op("get", "k0", to="s2", at=660)
+    ),
+)
+LONG_BUT_WRONG = Situation(
+    "a deposed leader with a long log is sent a snapshot",
+    "Its log reaches the snapshot's index, but with other entries. Do you compare the terms?",
+    lambda at: [Partition(("s1",), ("s2", "s3"), 95, 380)],
+    setting=replace(RUNS, cluster=partial(with_a_burst, tuple(_puts(18)))),
+)
+NEW_LEADER_SENDS = Situation(
+    "a new leader sends a snapshot before it has committed anything",
+    "The snapshot ends with an entry from an earlier term. Which term does it carry?",
+    lambda at: [Crash("s3", 75), Crash("s1", 380), Restart("s3", 380)],
+    setting=LEFT_BEHIND.setting,
+)
 SNAPSHOTS = (GROWING, FOLLOWER_DOWN, RESTART_FROM_SNAPSHOT, AHEAD_OF_SNAPSHOT)
-INSTALLS = (LEFT_BEHIND, INSTALLS_AND_LEADS, LATE_SNAPSHOT, SNAPSHOT_AFTER_RESTART)
+INSTALLS = (
+    LEFT_BEHIND,
+    INSTALLS_AND_LEADS,
+    LATE_SNAPSHOT,
+    SNAPSHOT_AFTER_RESTART,
+    MISSED_DELETE,
+    LONG_BUT_WRONG,
+    NEW_LEADER_SENDS,
+)
 
 MOVES = (
     Lose(),
