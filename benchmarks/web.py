@@ -66,7 +66,9 @@ class Visit:
 
 def web(quick: bool) -> list[Row]:
     """Return two rows for each lesson and lab; without a site or a browser one row that says so."""
-    lessons = [page.stem for page in sorted(SITE.glob("course/*.html")) if page.stem[:2] != "00"]
+    lessons = [
+        page.stem for page in sorted(SITE.glob("course/[0-9]*.html")) if page.stem[:2] != "00"
+    ]
     labs = [page.stem for page in sorted(SITE.glob("labs/*/*.html"))]
     why = _missing() if lessons or labs else "there is no site yet: make site"
     if why:

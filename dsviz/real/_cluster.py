@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import time
+import weakref
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from pathlib import Path
@@ -82,6 +83,11 @@ class Cluster:
         if not (isinstance(time_scale, int | float) and 0 < time_scale < math.inf):
             raise DsvizError(f"the time scale must be a number above 0, not {time_scale!r}")
         nodes = cast(dict[str, Node], scenario.nodes)
+        if inside := [name for name, one in nodes.items() if hasattr(one, "_simulator_only")]:
+            raise DsvizError(
+                f"the node {listed(inside)} looks inside other nodes, which only the simulator "
+                "allows; choose another situation"
+            )
         gateway = _gateway(nodes, redis, time_scale)
         if node is None and addresses is None:
             layout = _layout.on_this_machine(nodes, gateway)
@@ -90,6 +96,9 @@ class Cluster:
         else:
             layout = _layout.across_machines(nodes, gateway, node, addresses or {}, secret)
         self.redis_port = gateway.port if gateway else None
+        ports = [layout.addresses[name][1] for name in layout.local]
+        reserved = _layout.reserve([*ports, gateway.port] if gateway else ports)
+        self._release_ports = weakref.finalize(self, reserved.close)
         self._name = scenario.name
         self._workspace = Workspace("cluster")
         self._plan = Plan(
@@ -128,6 +137,7 @@ class Cluster:
         """Kill every process, and delete the recording and the disks that are not in `data`."""
         self._workspace.close()
         self._supervisor.close()
+        self._release_ports()
 
     def status(self) -> Status:
         """Return the process and the shown attributes of each node, as of about 20 ms ago."""

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import secrets
+import socket
+import sys
 from collections.abc import Mapping
 from typing import NamedTuple
 
@@ -60,6 +63,17 @@ def across_machines(
     local = (node, f"{GATEWAY}-{node}") if gateway else (node,)
     key = hashlib.pbkdf2_hmac("sha256", secret.encode(), b"dsviz", 100_000)  # slows down guessing
     return Layout(_with_gateways(nodes, gateways), addresses, local, key)
+
+
+def reserve(ports: list[int]) -> contextlib.ExitStack:
+    """Keep other clusters from choosing these local ports while their nodes start or are down."""
+    reserved = contextlib.ExitStack()
+    for port in ports if sys.platform == "linux" else ():  # elsewhere it would block the node too
+        holder = reserved.enter_context(socket.socket())
+        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        with contextlib.suppress(OSError):  # the node reports it
+            holder.bind((HOST, port))
+    return reserved
 
 
 def _with_gateways(nodes: dict[str, Node], gateways: Mapping[str, Node]) -> dict[str, Node]:

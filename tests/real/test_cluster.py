@@ -2,6 +2,7 @@
 
 import os
 import pickle
+import socket
 import subprocess
 import sys
 import time
@@ -47,6 +48,9 @@ def test_the_controls_act_on_real_processes_and_connections(cluster):
     cluster.kill("db")
     assert not process.is_running()
     assert "db     killed" in repr(cluster)
+    if sys.platform == "linux":
+        with socket.socket() as other, pytest.raises(OSError, match="in use"):
+            other.bind(cluster._plan.addresses["db"])
     cluster.restart("db")
     assert cluster.wait_for(size=1) == "db"
     assert client_of(cluster).get("x") == b"1"

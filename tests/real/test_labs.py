@@ -50,6 +50,8 @@ def test_a_bug_is_reported_with_what_the_simulator_says(shown):
     assert "also fails in the simulator" in shown[0].outcome.sentences[1]
     with pytest.raises(DsvizError, match="there is no situation 'storm'"):
         open_lab("11-consensus").run_as_processes(raft, situation="storm")
+    with pytest.raises(DsvizError, match="only the simulator allows"):
+        open_lab(CAPSTONE).run_as_processes(reference(CAPSTONE)["Store"], situation="40 puts")
 
 
 @pytest.mark.parametrize("slug", LABS)

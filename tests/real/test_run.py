@@ -56,7 +56,7 @@ CASES = {
 def test_a_fault_has_the_effect_that_it_has_in_the_simulator(case):
     syncs, faults = CASES[case]
     scenario = one_store(Store(syncs=syncs))
-    assert outline(real.run(scenario, 1, faults)) == outline(scenario.run(1, faults))
+    assert outline(real.run(scenario, 1, faults, time_scale=2)) == outline(scenario.run(1, faults))
 
 
 def test_the_trace_works_with_the_checks_the_player_its_views_and_why():

@@ -20,6 +20,7 @@ class DiskMonitor(Node):
 
     role = "monitor"
     __label__ = "disk monitor"
+    _simulator_only = True  # as a real process, it would see only empty disks
     shows = ("written", "stored")
 
     def on_start(self) -> None:
