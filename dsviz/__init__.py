@@ -37,7 +37,6 @@ _HOME = {
     "faults": "dsviz.sim",
     "latency": "dsviz.sim",
     "laws": "dsviz",
-    "real": "dsviz",
     "tour": "dsviz",
     "views": "dsviz",
     "linearizable": "dsviz.check.linearizability",
@@ -66,7 +65,7 @@ def __getattr__(name: str) -> Any:
             f"module 'dsviz' has no attribute {name!r}; it has {', '.join(__all__)}"
         )
     home = import_module(_HOME[name])
-    if name in ("faults", "latency", "laws", "real", "tour", "views", "charts"):
+    if name in ("faults", "latency", "laws", "tour", "views", "charts"):
         value = import_module(f"{_HOME[name]}.{name}")
     else:
         value = getattr(home, name)

@@ -42,5 +42,5 @@ def test_a_stale_read_is_caught_and_the_player_opens_just_before_it(open_noteboo
     violation = page.locator(".ds-player").evaluate("root => root.player.run.verdicts[0].at")
     assert violation - 20 < player.time <= violation  # a failover alone takes 80 ms
     page.get_by_text("Show me", exact=True).click()
-    assert player.lamp_states() == ["violated"]
+    assert player.inspect().lamp_states() == ["violated"]
     assert page.errors == []

@@ -210,8 +210,8 @@ def test_a_stuck_learner_gets_marked_lines_hints_and_the_solution(context, site,
     lab.run("finish")
     assert "class Server(" in downloaded(lab.page, tmp_path, "Save as a file").read_text()
     lab.run("processes")
-    lab.cell("processes").get_by_text("a recording of the reference solution").wait_for()
-    assert set(Watched(lab.cell("processes")).lamp_states()) == {"ok"}
+    lab.cell("processes").get_by_text("a recording of the reference solution").first.wait_for()
+    assert set(Watched(lab.cell("processes")).inspect().lamp_states()) == {"ok"}
     lab.run("playground")
     player = Watched(lab.cell("playground"))
     player.node("client").click()
