@@ -94,6 +94,8 @@ def texts_of(name, data):
         with ZipFile(io.BytesIO(data)) as archive:
             for inner in archive.namelist():
                 yield from texts_of(f"{name}/{inner}".lstrip("/"), archive.read(inner))
+    elif name.endswith(".json.gz"):
+        yield name, "\n".join(strings_in(json.loads(gzip.decompress(data))))
     elif name.endswith(".ipynb"):  # sources, outputs and metadata
         yield name, "\n".join(strings_in(json.loads(data)))
     else:  # decoding fails for a binary file, which this search could not read
