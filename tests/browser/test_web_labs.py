@@ -211,7 +211,7 @@ def test_a_stuck_learner_gets_marked_lines_hints_and_the_solution(context, site,
     assert "class Server(" in downloaded(lab.page, tmp_path, "Save as a file").read_text()
     lab.run("processes")
     lab.cell("processes").get_by_text("a recording of the reference solution").first.wait_for()
-    assert set(Watched(lab.cell("processes")).inspect().lamp_states()) == {"ok"}
+    assert "Holding so far" in Watched(lab.cell("processes")).root.inner_text()
     lab.run("playground")
     player = Watched(lab.cell("playground"))
     player.node("client").click()
