@@ -5,7 +5,8 @@ first check that refuses it and what the hint says; answers that promise more th
 named as such, and those that are nearly right and pass. Beside them, mutants of the solution made
 by cosmic-ray's operators.
 
-    tests/matrix.py --mutants      which check refuses each mutant
+    tests/matrix.py 04             the matrix of lab 04 only
+    tests/matrix.py 04 --mutants   which check refuses each mutant
     tests/matrix.py --cases 04     which case refuses which wrong answer to lab 04, and at what cost
 """
 
@@ -236,28 +237,44 @@ def equivalent(lab: Lab) -> dict[str, list[str]]:
     return found
 
 
+def print_mutants(lab: Lab, texts: list[str]) -> None:
+    """Print the fate of each mutant whose name has one of `texts`, or of all without any."""
+    excused = equivalent(lab)
+    for mutant in mutants(lab):
+        if not texts or any(text in mutant.name for text in texts):
+            if by := killed(mutant):
+                print(f"killed      {mutant.name}  ({by})", flush=True)
+            else:
+                fate = "equivalent" if mutant.name in excused else "ALIVE"
+                print(f"{fate:<10}  {mutant.name}", flush=True)
+
+
 def main() -> int:
     """Print the matrix and store it, or what an option asks for."""
     parser = argparse.ArgumentParser(description=main.__doc__)
-    parser.add_argument("--mutants", action="store_true", help="which check refuses each mutant")
+    parser.add_argument("lab", nargs="?", default="", help="only this lab, as in 04")
+    parser.add_argument(
+        "--mutants",
+        nargs="*",
+        metavar="TEXT",
+        help="which check refuses each mutant, or only those whose name has one of these texts",
+    )
     parser.add_argument("--cases", metavar="NN", help="which case refuses which answer to lab NN")
     asked = parser.parse_args()
-    if asked.cases:
-        for slug, lab in all_labs().items():
-            if slug.startswith(asked.cases):
-                print(by_case(lab))
-        return 0
-    if asked.mutants:
-        for lab in all_labs().values():
-            for mutant in mutants(lab):
-                by = killed(mutant)
-                print(f"{'killed' if by else 'ALIVE '}  {mutant.name}  ({by})", flush=True)
-        return 0
-    for lab in all_labs().values():
-        made = as_text(lab, list(lines(lab)))
-        golden(lab).parent.mkdir(exist_ok=True)
-        golden(lab).write_text(made, encoding="utf-8")
-        print(made)
+    prefix = asked.cases or asked.lab
+    labs = [lab for slug, lab in all_labs().items() if slug.startswith(prefix)]
+    if not labs:
+        parser.error(f"there is no lab {prefix}; there are: {', '.join(all_labs())}")
+    for lab in labs:
+        if asked.cases:
+            print(by_case(lab))
+        elif asked.mutants is not None:
+            print_mutants(lab, asked.mutants)
+        else:
+            made = as_text(lab, list(lines(lab)))
+            golden(lab).parent.mkdir(exist_ok=True)
+            golden(lab).write_text(made, encoding="utf-8")
+            print(made)
     return 0
 
 

@@ -165,10 +165,13 @@ def cluster(classes: Classes, seed: int, over: float, every: int = 35) -> Scenar
     return Scenario("a shop", nodes, end + 20, Network(2.0))
 
 
-def reusing(classes: Classes, seed: int, over: float) -> Scenario:
+def reusing(
+    classes: Classes, seed: int, over: float, amounts: tuple[int, int] = (5001, 5002)
+) -> Scenario:
     """Return the same with an app that uses a key again, for another amount."""
     made, at = cluster(classes, seed, over), BEGIN + seed % 20
-    first, second = Op("pay", "x1", 5001, "api1", at), Op("pay", "x1", 5002, "api2", at + 45)
+    first = Op("pay", "x1", amounts[0], "api1", at)
+    second = Op("pay", "x1", amounts[1], "api2", at + 45)
     other = Careless(operations=(first, second), timeout=5000.0)
     return replace(made, nodes={**made.nodes, "other": other})
 

@@ -115,8 +115,20 @@ UNFINISHED = Situation(
     "Do you compare the amounts whatever the state of the row?",
     lambda at: [Cut("psp", api, at, 130) for api in APIS],
 )
+SMALLER = Situation(
+    "a key is reused for a smaller amount",
+    "Any other amount is a different payment, whether it is larger or smaller.",
+    setting=replace(REUSING, cluster=partial(reusing, amounts=(5002, 5001))),
+)
 REUSED = situations(
-    REUSING, "a key is good for one purchase", 1, CALM, DIES, UNFINISHED, label="reused keys"
+    REUSING,
+    "a key is good for one purchase",
+    1,
+    CALM,
+    DIES,
+    UNFINISHED,
+    SMALLER,
+    label="reused keys",
 )
 FORGOTTEN = situations(
     LONG,

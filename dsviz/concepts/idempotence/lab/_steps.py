@@ -18,7 +18,14 @@ from dsviz.concepts.idempotence.lab._cluster import (
     cluster,
 )
 from dsviz.concepts.idempotence.lab._properties import PROMISES, receipts_are_good
-from dsviz.concepts.idempotence.lab._situations import CALM, DIES, RUNS, UNFINISHED, slow_link
+from dsviz.concepts.idempotence.lab._situations import (
+    CALM,
+    DIES,
+    RUNS,
+    SMALLER,
+    UNFINISHED,
+    slow_link,
+)
 from dsviz.grading.kit import Setting, Situation, step
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Classes, Property
@@ -48,10 +55,13 @@ def _without_ledger(classes: Classes, seed: int, over: float, amounts: tuple[int
     )
 
 
-def _reusing(classes: Classes, seed: int, over: float) -> Scenario:
+def _reusing(
+    classes: Classes, seed: int, over: float, amounts: tuple[int, int] = (70, 90)
+) -> Scenario:
     made = shop(classes, seed, over + 60)
-    payments = (Op("pay", "x1", 70, "api1", FIRST + 20), Op("pay", "x1", 90, "api2", FIRST + 45))
-    other = Careless(operations=payments, timeout=5000.0)
+    first = Op("pay", "x1", amounts[0], "api1", FIRST + 20)
+    second = Op("pay", "x1", amounts[1], "api2", FIRST + 45)
+    other = Careless(operations=(first, second), timeout=5000.0)
     return replace(made, nodes={**made.nodes, "other": other})
 
 
@@ -97,6 +107,11 @@ LOST_REQUEST = Situation(
     "Nobody tells the app that its request was lost. Does a timer send it again?",
     lambda at: [Cut("app", api, at, 10) for api in APIS],
     setting=ONE,
+)
+LOST_TWICE = Situation(
+    "the first two attempts are lost",
+    "Does the third attempt go back to the first server?",
+    lambda at: [Cut("app", api, at, 60) for api in APIS],
 )
 STAYS_DOWN = tuple(
     Situation(
@@ -145,6 +160,9 @@ PAUSED = Situation(
     "When it resumes, the other server has already finished the payment.",
     lambda at: [Pause(api, at + 9, ms) for api, ms in zip(APIS, (90, 30), strict=True)],
 )
+SMALLER_AMOUNT = replace(
+    SMALLER, setting=replace(REUSING, cluster=partial(_reusing, amounts=(90, 70)))
+)
 LATE_REQUEST = Situation(
     "a request arrives after its key has expired",
     "The database has deleted this key. Do you recognize an old request by its age?",
@@ -186,6 +204,7 @@ CHECKS = (
         _with("BasicCheckout"),
         LOST_REQUEST,
         *STAYS_DOWN,
+        LOST_TWICE,
         FOLLOW_ONE,
     ),
     step("key", ONE, _with("KeyedCheckout"), LOST_RESPONSE, replace(CALM, setting=THREE)),
@@ -198,6 +217,7 @@ CHECKS = (
         REUSING,
         _with("RecordingCheckout"),
         replace(FOLLOW_ONE, name="another app reuses a key"),
+        SMALLER_AMOUNT,
         SECOND_WRITER,
         DUPLICATE_REQUESTS,
     ),
@@ -209,6 +229,7 @@ CHECKS = (
         PAUSED,
         DIES,
         replace(UNFINISHED, setting=REUSING),
+        SMALLER_AMOUNT,
     ),
     step(
         "expire",

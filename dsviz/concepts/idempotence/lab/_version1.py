@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dsviz.concepts.idempotence.lab._situations import CALM, RUNS
+from dsviz.concepts.idempotence.lab._situations import CALM, RUNS, SMALLER
 from dsviz.grading.kit import Renamed, Version1, situations
 
 WRITTEN = {"Api": "api", "App": "app"}
@@ -22,4 +22,5 @@ VERSION1 = Version1(
         Renamed("write", "write", {"was": "expected", "book": "ledger_entry"}),
         Renamed("other", "conflict"),
     ),
+    spared=(SMALLER.name,),
 )
