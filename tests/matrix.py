@@ -215,7 +215,9 @@ def killed(mutant: Mutant, seeds: tuple[int, ...] = (1, 118)) -> str | None:
         runs = Runs()
         # Only its own check runs a method that a later step replaces.
         steps = [check for check in lab.checks if check.step and lab._guide]
-        for check in (*steps, *paid(lab)):
+        # The steps before the changed cell rarely run it, so they come last.
+        own = next((i for i, check in enumerate(steps) if check.step == mutant.cell), 0)
+        for check in (*steps[own:], *paid(lab), *steps[:own]):
             try:
                 if refuses(lab, check, classes, runs, host.ahead):
                     return check.name
