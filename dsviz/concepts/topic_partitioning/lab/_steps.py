@@ -110,6 +110,11 @@ PRODUCING = replace(RUNS, promises=(no_errors, in_its_log))
 BY_HASH = Situation("no faults", "Which bits of the hash do you keep?")
 LIKE_JAVA = Situation("no faults", "Do you get the two hashes in the text? Check every `& MASK`.")
 SALTS = Situation("no faults", "Which text do you hash for this record?")
+SIMILAR_KEY = Situation(
+    "a key that is part of the hot key",
+    "Do you salt only a key that equals `HOT_KEY`?",
+    setting=_few([(HOT[:3], at) for at in (5.0, 13.0, 21.0)], in_its_log),
+)
 OLD_PARTITION_PAUSES = replace(STANDS_STILL[0], faults=lambda at: [Pause("t0", 215, 50)])
 CRASH = replace(
     FORGETS[1],
@@ -126,7 +131,14 @@ CHECKS = (
         replace(ODD_KEYS, advice=BY_HASH.advice),
     ),
     step("murmur", _few(SHOPS, in_its_log), _producer("Murmur2Producer"), LIKE_JAVA, ODD_KEYS),
-    step("salt", _few(HOT_RECORDS, in_its_log), _producer("SaltingProducer"), SALTS, ODD_KEYS),
+    step(
+        "salt",
+        _few(HOT_RECORDS, in_its_log),
+        _producer("SaltingProducer"),
+        SALTS,
+        ODD_KEYS,
+        SIMILAR_KEY,
+    ),
     step("metadata", _few(MOVES_TWICE, in_its_log), _producer("VersionedProducer"), HEARS[0]),
     step("metadata", PRODUCING, _producer("VersionedProducer"), *HEARS[:2]),
     step(
