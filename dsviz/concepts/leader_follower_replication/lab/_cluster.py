@@ -33,6 +33,18 @@ class App(OpenLoop):
         super().on_timer_begin()
 
 
+class Inspector(App):
+    """Reads from the leader, and asks each server for its own log."""
+
+    shows = ()  # type: ignore[assignment]
+
+    def on_timer_begin(self) -> None:
+        if self._current is not None and self._current.f == "read":
+            super().on_timer_begin()
+        else:
+            OpenLoop.on_timer_begin(self)
+
+
 class Chooses(Node):
     """The controller. It promotes the most up-to-date of at least two servers that respond."""
 
@@ -126,3 +138,11 @@ def reelected(classes: Classes, seed: int, over: float) -> Scenario:
     }
     nodes |= dict.fromkeys(SERVERS, classes["Replica"]())
     return Scenario("five epochs", nodes, 620, Network(2.0))
+
+
+def inspected(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return the same with a reader that also asks each server for its log at the end."""
+    made = reelected(classes, seed, over)
+    asked = (Op("get_log", server, to=server, at=601) for server in SERVERS)
+    reader = Inspector(operations=(Op("read", "log", to="a", at=600), *asked), timeout=60.0)
+    return replace(made, nodes={**made.nodes, "reader": reader})

@@ -5,8 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.check.random_search.chaos import Schedule
-from dsviz.concepts.leader_follower_replication.lab._cluster import SERVERS, cluster, reelected
+from dsviz.concepts.leader_follower_replication.lab._cluster import (
+    SERVERS,
+    cluster,
+    inspected,
+    reelected,
+)
 from dsviz.concepts.leader_follower_replication.lab._properties import JUDGED
+from dsviz.concepts.leader_follower_replication.lab._step_properties import confirmed_entries_match
 from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Partition, PowerLoss, Restart
@@ -40,6 +46,11 @@ AIMED = Attack(
             lambda at: [Partition(("a",), ("b", "c", "ctl"), at, 110)],
         ),
     ),
+)
+LOST_ACKS = Situation(
+    "a follower's acks are lost, then the leader crashes",
+    "The leader sends an entry again, together with a new one. Is the new one stored?",
+    lambda at: [Cut("a", "c", at, 35), Cut("b", "a", at, 27), Crash("a", at + 35)],
 )
 STAYS = situations(
     RUNS,
@@ -76,6 +87,7 @@ STAYS = situations(
         ],
         after=(38,),
     ),
+    LOST_ACKS,
     label="acknowledged writes survive",
 )  # fmt: skip
 STALE_ACK = Situation(
@@ -102,8 +114,25 @@ REELECTED = Situation(
     ],
     setting=replace(RUNS, cluster=reelected),
 )  # fmt: skip
+HIGHER_EPOCH = Situation(
+    "a follower's conflicting entry has a higher epoch than the leader's",
+    "Entries conflict whenever their epochs differ. Do you replace yours even if it is newer?",
+    lambda at: [
+        Partition(("a",), ("b", "c"), 100, 95),  # only a has x1 to x3, from epoch 1
+        Partition(("c",), ("a", "b"), 100, 105),  # only c has y, from epoch 2, when a leads again
+    ],
+    setting=replace(RUNS, cluster=inspected),
+)
+FIRST_ENTRY = Situation(
+    "a follower's first entry conflicts with the leader's",
+    "The two logs have nothing in common. Does the leader go back to exactly LSN 0?",
+    lambda at: [
+        Cut("a", "b", 45, 15), Cut("a", "c", 45, 15), Crash("a", 60),  # only a has w0
+        Crash("c", 220), Restart("a", 220),  # b takes over, and needs a as its follower
+    ],
+)  # fmt: skip
 AGREES = situations(
-    RUNS,
+    replace(RUNS, promises=(*JUDGED, confirmed_entries_match)),
     "logs agree",
     2,
     Situation(
@@ -163,6 +192,8 @@ AGREES = situations(
     STALE_ACK,
     AIMED,
     REELECTED,
+    HIGHER_EPOCH,
+    FIRST_ENTRY,
 )  # fmt: skip
 STORM = Schedule(
     ("Crash", "Partition", "Cut", "Delay", "Duplicate", "Reorder"),

@@ -1,4 +1,7 @@
-"""The properties that only the steps of lab 08 check, so that a mistake fails its own step."""
+"""The properties that only the steps of lab 08 check, so that a mistake fails its own step.
+
+One graded situation also uses `confirmed_entries_match`.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ from dsviz._run.history import Operation
 from dsviz._run.trace import Message, Trace
 from dsviz.check.timeline import Saved, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.concepts.leader_follower_replication.lab._invariants import CURRENT, SAVED
+from dsviz.concepts.leader_follower_replication.lab._invariants import CURRENT, MATCHING, SAVED
 from dsviz.grading.kit.promises import broken
 
 APPENDED = "writes are appended"
@@ -163,6 +166,27 @@ def followers_catch_up(trace: Trace) -> Verdict:
                 said = f"{server} ends with the log {_plain(op.result)}, but the leader, "
                 return broken(CAUGHT_UP, trace, f"{said}{leads[-1]}, has {right}", op)
     return Verdict(CAUGHT_UP, "ok", "Every running server has the leader's log.")
+
+
+def confirmed_entries_match(trace: Trace) -> Verdict:
+    """Check the final logs against what the followers confirmed to the last leader."""
+    steps = timeline(trace)
+    logs = {n: op for n, op in _final_logs(trace).items() if isinstance(op.result, tuple | list)}
+    leads = [step.data for step in steps if step.sends("lead")]
+    if leads and leads[-1].leader in logs:
+        leader, epoch = leads[-1].leader, leads[-1].epoch
+        for step in steps:
+            op = logs.get(step.node)
+            if not (op and step.sends("ack") and step.field("epoch") == epoch):
+                continue
+            lsn = field(step.data, "lsn", int)
+            if lsn is None or step.time >= (op.call_ms or 0.0):
+                continue
+            own, right = _plain(op.result)[:lsn], _plain(logs[leader].result)[:lsn]
+            if own != right:
+                said = f"but its log starts with {own}, and that of {leader} with {right}"
+                return step.violates(MATCHING, f"confirmed LSN {lsn} to {leader}", said)
+    return Verdict(MATCHING, "ok", "Every follower has the entries that it confirmed.")
 
 
 def one_leader_per_epoch(trace: Trace) -> Verdict:

@@ -8,30 +8,27 @@ from functools import partial
 
 from dsviz.concepts.leader_follower_replication.lab import _invariants as invariants
 from dsviz.concepts.leader_follower_replication.lab import _step_properties as checks
-from dsviz.concepts.leader_follower_replication.lab._cluster import SERVERS, App, Scripted
-from dsviz.concepts.leader_follower_replication.lab._situations import REELECTED, STALE_ACK
+from dsviz.concepts.leader_follower_replication.lab._cluster import (
+    SERVERS,
+    App,
+    Inspector,
+    Scripted,
+)
+from dsviz.concepts.leader_follower_replication.lab._situations import (
+    FIRST_ENTRY,
+    HIGHER_EPOCH,
+    REELECTED,
+    STALE_ACK,
+)
 from dsviz.grading.kit import Setting, Situation, promises, step
 from dsviz.grading.lab import Classes, Property
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Fault, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
-from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
 
 Elections = tuple[tuple[float, str], ...]  # (ms, the names of the two servers that are asked)
-
-
-class Inspector(App):
-    """Reads from the leader, and asks each server for its own log."""
-
-    shows = ()  # type: ignore[assignment]
-
-    def on_timer_begin(self) -> None:
-        if self._current is not None and self._current.f == "read":
-            super().on_timer_begin()
-        else:
-            OpenLoop.on_timer_begin(self)
 
 
 def small(
@@ -80,6 +77,11 @@ LEADER_RESTARTS = _situation(
 )
 LATE_ENTRIES = _situation("an old message arrives late", THREE, (), Delay(55, "a", "b", 15, 20))
 LATE_ACKS = _situation("an old ack arrives late", THREE, (), Delay(45, "b", "a", 15, 20))
+OVERLAP = replace(
+    _situation("b's acks for w2 are lost, so w2 comes again with w3", THREE, (),
+               Cut("b", "a", 40, 30)),
+    advice="The message starts after LSN 1. How many of its entries does b already have?",
+)  # fmt: skip
 DUPLICATES = _situation("messages arrive twice", THREE, (), Duplicate(1.0, "a", "b", 15, 60))
 LOST_ENTRIES = _situation("the leader's messages are lost", THREE, (), *_isolated("a", 15, 40))
 ONE_FOLLOWER = _situation("one follower is down", THREE, (), Crash("c", 10))
@@ -112,6 +114,18 @@ RETURNS_LATE = tuple(
         *_isolated("a", 35, 20), Crash("a", 55), Restart("a", 135),
     )
     for length, unsent in ((2, (42,)), (3, (42, 46)))
+)  # fmt: skip
+RETURNS_WITH_NO_MATCH = replace(
+    FIRST_ENTRY,
+    faults=lambda at: [*_isolated("a", 15, 40), Crash("a", 55), Restart("a", 135)],
+    setting=_runs((20, 95, 170), (*FAILOVER, (110, "bc"))),
+)
+RETURNS_AS_LEADER = replace(
+    HIGHER_EPOCH,
+    faults=lambda at: [
+        *_isolated("a", 35, 20), Crash("a", 55), *_isolated("c", 90, 50), Restart("a", 115),
+    ],
+    setting=_runs((20, 42, 95, 170), (*FAILOVER, (120, "ab"))),
 )  # fmt: skip
 OLD_LEADER = _situation(
     "a former leader's message arrives late",
@@ -182,6 +196,7 @@ CHECKS = (
         DUPLICATES,
         LATE_ENTRIES,
         LATE_ACKS,
+        OVERLAP,
     ),
     step(
         "wait",
@@ -202,6 +217,8 @@ CHECKS = (
         RETURNS_EARLY,
         LATE_ENTRIES,
         *GAPS,
+        RETURNS_WITH_NO_MATCH,
+        RETURNS_AS_LEADER,
     ),
     step(
         "fence",

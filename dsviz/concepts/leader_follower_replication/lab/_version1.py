@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
-from dsviz.concepts.leader_follower_replication.lab._situations import CALM, RUNS
+from dsviz.concepts.leader_follower_replication.lab._situations import (
+    CALM,
+    FIRST_ENTRY,
+    HIGHER_EPOCH,
+    LOST_ACKS,
+    RUNS,
+)
 from dsviz.grading.kit import Renamed, Version1, situations
 
 WRITTEN = {"Server": "server"}
@@ -19,4 +25,5 @@ VERSION1 = Version1(
         Renamed("who", "get_log_end"),
         Renamed("mine", "log_end", {"last": "last_epoch", "length": "lsn"}),
     ),
+    spared=(LOST_ACKS.name, HIGHER_EPOCH.name, FIRST_ENTRY.name),
 )
