@@ -110,6 +110,21 @@ HARMLESS = situations(
     AIMED,
     label="a former leader is fenced",
 )
+RESTARTED = Situation(
+    "votes from two epochs arrive just after a restart",
+    "A restarted server is in epoch 0 until it asks for votes again. Which votes does it count?",
+    lambda at: [
+        Crash("s1", 0),
+        Cut("s2", "m2", 0, 40),
+        Cut("s2", "m3", 0, 100),
+        Delay(45, "m1", "s2", 0, 40),  # m1 votes in epoch 1, and m2 in epoch 2
+        Delay(15, "m2", "s2", 40, 20),
+        Crash("s2", 28),
+        Restart("s2", 30),
+        Crash("s2", 58),
+        Restart("s2", 60),
+    ],
+)
 ONE = situations(
     RUNS,
     "one leader at a time",
@@ -160,6 +175,7 @@ ONE = situations(
             Restart("s1", 10),
         ],
     ),
+    RESTARTED,
 )
 AGAIN = situations(
     RUNS,

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 
 from dsviz.concepts.failover.lab import _invariants as invariants
 from dsviz.concepts.failover.lab import _step_properties as checks
 from dsviz.concepts.failover.lab._cluster import MONITORS, Script, scripted, small
 from dsviz.concepts.failover.lab._properties import a_vote_is_lent_to_one, reads_are_fresh
+from dsviz.concepts.failover.lab._situations import RESTARTED
 from dsviz.grading.kit import Setting, Situation, promises, step
 from dsviz.grading.lab import Property
 from dsviz.grading.properties import no_errors
@@ -134,6 +136,11 @@ LEASES = (
         *(Delay(40, one, "s1", 30, 100) for one in MONITORS), cut_off(90),
     ),
     _small("the first open is lost", (), (20, 60), Cut("s1", "storage", 0, 20)),
+    replace(
+        _small("a monitor crashes after it has voted", (), OFTEN, Crash("m3", 20)),
+        advice="The vote of m3 expires, but m1 and m2 keep renewing theirs. Which of the three "
+        "votes decides when the lease ends?",
+    ),
 )  # fmt: skip
 WRITES = (
     _small("s1 is cut off between two writes", (20, 190), (50, 290), cut_off(25)),
@@ -151,6 +158,7 @@ LATE_VOTES = (
         *(Delay(165, one, "s1", 30, 10) for one in MONITORS),
     ),
     LEASES[1],
+    replace(RESTARTED, setting=Setting(partial(small, (), (100, 400)), (), FINISHED)),
 )  # fmt: skip
 LATE_LOGS = (
     _small(

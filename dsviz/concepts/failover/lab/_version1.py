@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz._run.trace import Message
 from dsviz.concepts.failover.lab._properties import PROMISES
-from dsviz.concepts.failover.lab._situations import CALM, DIES, RUNS, STEADY
+from dsviz.concepts.failover.lab._situations import CALM, DIES, RESTARTED, RUNS, STEADY
 from dsviz.grading.kit import Renamed, Version1, situations
 from dsviz.sim.node import Node
 
@@ -67,4 +67,5 @@ VERSION1 = Version1(
         Renamed("no", "fail"),  # also a monitor's refusal, which is now `refused`
         Renamed("outdated", "fenced"),
     ),
+    spared=(RESTARTED.name,),
 )  # fmt: skip
