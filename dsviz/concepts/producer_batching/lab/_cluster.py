@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
 from random import Random
 
 from dsviz import views
@@ -102,3 +104,17 @@ def cluster(classes: Classes, seed: int, over: float, flush: bool = True) -> Sce
     }
     near = {("app", "p"): 0.0, ("p", "app"): 0.0}
     return Scenario("a producer and its broker", nodes, until + 120, Network(WIRE, by_link=near))
+
+
+def few_records(
+    classes: Classes, seed: int, over: float, times: Sequence[int], flushes: Sequence[int] = ()
+) -> Scenario:
+    """Return a small run, with calls of send() and flush() at these times."""
+    made, end = cluster(classes, seed, over), max(over + 50, times[-1]) + 70
+    calls = [Op("write", "t", f"w{n}", "p", at) for n, at in enumerate(times, 1)]
+    calls += [Op("flush", "t", to="p", at=at) for at in flushes]
+    clients = {
+        "app": App(operations=tuple(calls), timeout=1e6),
+        "reader": OpenLoop(operations=(Op("read", "t", to="b", at=end),)),
+    }
+    return replace(made, nodes={**made.nodes, **clients}, duration=end + 20)

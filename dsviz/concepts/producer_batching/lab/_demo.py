@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.concepts.producer_batching.lab._cluster import cluster
-from dsviz.concepts.producer_batching.lab._steps import few_records
+from dsviz.concepts.producer_batching.lab._cluster import cluster, few_records
 from dsviz.grading.kit import (
     Benchmark,
     Demo,

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from functools import partial
+
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.concepts.producer_batching.lab import _invariants as invariants
 from dsviz.concepts.producer_batching.lab import _properties as mine
-from dsviz.concepts.producer_batching.lab._cluster import cluster, without_flush
+from dsviz.concepts.producer_batching.lab._cluster import cluster, few_records, without_flush
 from dsviz.grading.adversary import Adversary, Late, Lose, Repeat
 from dsviz.grading.kit import (
     Attack,
@@ -106,6 +109,13 @@ DIES = Situation(
     "What has the application been told about the records that were in memory?",
     lambda at: [Crash("p", at), Restart("p", at + 30)],
 )
+FLUSH_AT_LIMIT = Situation(
+    "the application flushes while three batches are in flight",
+    "A flush skips the linger, but not the in-flight limit. When may the next batch leave?",
+    setting=replace(
+        RUNS, cluster=partial(few_records, times=range(10, 23), flushes=(24,)), begin=0, spread=1
+    ),
+)
 WIRED = ("produce", "ack", "error", "stored", "refused")  # the last two are from version 1
 #: It starts from runs with refusals and retries, so that a late reply meets a stored batch.
 AIMED = Attack(
@@ -130,6 +140,7 @@ ONCE = situations(
     *SENDS_AGAIN,
     DIES,
     AIMED,
+    FLUSH_AT_LIMIT,
     label="records are stored once and in order",
 )
 LASTS = situations(RUNS, "holds out", 2, *HOLDS_OUT, label="limits hold during an outage")

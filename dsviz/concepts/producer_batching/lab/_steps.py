@@ -10,9 +10,10 @@ from dsviz._run.trace import Trace
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_batching.lab import _invariants as invariants
 from dsviz.concepts.producer_batching.lab import _properties as mine
-from dsviz.concepts.producer_batching.lab._cluster import WIRE, App, cluster
+from dsviz.concepts.producer_batching.lab._cluster import WIRE, few_records
 from dsviz.concepts.producer_batching.lab._situations import (
     COST,
+    FLUSH_AT_LIMIT,
     HOLDS_OUT,
     NO_FLUSH,
     RUNS,
@@ -25,25 +26,8 @@ from dsviz.grading.kit import (
     step,
 )
 from dsviz.grading.kit.promises import broken
-from dsviz.grading.lab import Classes, Property
+from dsviz.grading.lab import Property
 from dsviz.sim.faults import Cut, Duplicate, Pause
-from dsviz.sim.node import Op
-from dsviz.sim.open_loop import OpenLoop
-from dsviz.sim.scenario import Scenario
-
-
-def few_records(
-    classes: Classes, seed: int, over: float, times: Sequence[int], flushes: Sequence[int] = ()
-) -> Scenario:
-    """Return a small run, with calls of send() and flush() at these times."""
-    made, end = cluster(classes, seed, over), max(over + 50, times[-1]) + 70
-    calls = [Op("write", "t", f"w{n}", "p", at) for n, at in enumerate(times, 1)]
-    calls += [Op("flush", "t", to="p", at=at) for at in flushes]
-    clients = {
-        "app": App(operations=tuple(calls), timeout=1e6),
-        "reader": OpenLoop(operations=(Op("read", "t", to="b", at=end),)),
-    }
-    return replace(made, nodes={**made.nodes, **clients}, duration=end + 20)
 
 
 def all_are_acknowledged(trace: Trace) -> Verdict:
@@ -149,6 +133,6 @@ CHECKS = (
         _with("Producer"),
         replace(CALM, name="the application flushes", advice="Do waiting records leave at once?"),
     ),
-    step("flush", RUNS, _with("Producer"), CALM, HOLDS_OUT[1]),
+    step("flush", RUNS, _with("Producer"), FLUSH_AT_LIMIT, CALM, HOLDS_OUT[1]),
     step("flush", COST, _with("Producer"), CALM),
 )

@@ -2,7 +2,12 @@
 
 from __future__ import annotations
 
-from dsviz.concepts.producer_batching.lab._situations import CALM, NO_FLUSH, SENDS_AGAIN
+from dsviz.concepts.producer_batching.lab._situations import (
+    CALM,
+    FLUSH_AT_LIMIT,
+    NO_FLUSH,
+    SENDS_AGAIN,
+)
 from dsviz.grading.kit import (
     Renamed,
     Version1,
@@ -27,4 +32,5 @@ VERSION1 = Version1(
         Renamed("refused", "error"),
         Renamed("unsure", "unknown"),
     ),
+    spared=(FLUSH_AT_LIMIT.name,),
 )
