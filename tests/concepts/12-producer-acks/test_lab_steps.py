@@ -24,6 +24,7 @@ SLIPS = [
     ("shrink", "if msg.offset == len(self.log):", "if True:"),
     ("shrink", "self.caught_up[follower] = self.now", "pass"),
     ("shrink", "in self.followers_in_sync if", "in self.isr if"),
+    ("shrink", "if msg.epoch == self.epoch:", "if True:"),
     ("shrink", "if slow:", "if True:"),
     ("minimum", "len(self.isr) < MIN", "len(self.isr) <= MIN"),
     ("minimum", "len(self.isr) >= MIN", "len(self.isr) > MIN"),

@@ -204,6 +204,23 @@ _LEADS_AGAIN = Situation(
         Cut("b3", "b1", at + 280, 250),
     ],
 )
+RESTARTS = (
+    Situation(
+        "the last follower in the ISR restarts",
+        "Only b3 has restarted. Can your controller still elect the other two brokers?",
+        lambda at: [Crash("b3", at), Restart("b3", at + 20)],
+    ),
+    Situation(
+        "a follower restarts while the ISR is empty",
+        "b1 and b2 were only paused, and have every committed record. Are they still in the ELR?",
+        lambda at: [
+            Pause("b1", at, 220),
+            Pause("b2", at, 220),
+            Crash("b3", at),
+            Restart("b3", at + 190),
+        ],
+    ),
+)
 WISHES = ("alter_isr", "role", "restarted", "fetch", "stored")
 #: It starts from runs in which the list shrinks and grows, so that faults hit those changes.
 #: Brokers only crash, because a power loss at the wrong broker loses records in any design.
@@ -246,7 +263,7 @@ KEPT = situations(
     label="acknowledged records survive",
 )
 ONCE = situations(RUNS, "once, or not at all", 1, *KNOWS, label="no duplicates or false failures")
-SAFE = situations(RUNS, "a safe replica leads", 1, *ELECTS, AIMED, _LEADS_AGAIN)
+SAFE = situations(RUNS, "a safe replica leads", 1, *ELECTS, AIMED, _LEADS_AGAIN, *RESTARTS)
 
 GOES_ON = situations(
     RUNS,

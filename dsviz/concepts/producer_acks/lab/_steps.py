@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 
 from dsviz._run.trace import Message
@@ -10,7 +11,7 @@ from dsviz.concepts.producer_acks import pictures
 from dsviz.concepts.producer_acks.lab import _invariants as invariants
 from dsviz.concepts.producer_acks.lab import _step_properties as checks
 from dsviz.concepts.producer_acks.lab._cluster import BROKERS, Agrees, App, Reader, Watch
-from dsviz.concepts.producer_acks.lab._situations import ELECTS, IS_ALONE, NO_PRODUCER
+from dsviz.concepts.producer_acks.lab._situations import ELECTS, IS_ALONE, NO_PRODUCER, RESTARTS
 from dsviz.grading.kit import Setting, Situation, promises, step
 from dsviz.grading.lab import Classes, Property
 from dsviz.grading.properties import no_errors
@@ -159,6 +160,13 @@ SHRINKS = (
     ),
     CALM,
 )  # fmt: skip
+OLD_FETCHES = replace(
+    _situation(
+        "a follower keeps fetching in an old epoch",
+        (10,), 400, Crash("b3", 35), Cut("ctl", "b2", 45, 360),
+    ),
+    advice="b2 has missed the new epoch. Do you count its fetches as catching up?",
+)  # fmt: skip
 BOTH_ARE_SLOW = _situation(
     "the leader cannot reach its followers", (10, 50, 270), 300, *_isolated(45, 280)
 )
@@ -261,7 +269,13 @@ CHECKS = (
         {"Broker": "IdempotentBroker"},
         *RETRIES,
     ),
-    step("shrink", _checking(*PROPOSING, ACKNOWLEDGED), {"Broker": "ShrinkingLeader"}, *SHRINKS),
+    step(
+        "shrink",
+        _checking(*PROPOSING, ACKNOWLEDGED),
+        {"Broker": "ShrinkingLeader"},
+        *SHRINKS,
+        OLD_FETCHES,
+    ),
     step(
         "minimum",
         _checking(checks.small_isr_commits_nothing, BROKERS_ARE_SAFE, checks.small_isr_refuses),
@@ -299,7 +313,7 @@ CHECKS = (
         *DECISIONS,
     ),
     step("elect", _checking(ELECTIONS_ARE_SAFE, SURVIVE, ACKNOWLEDGED), BOTH, *ELECTIONS),
-    step("elect", NO_PRODUCER, BOTH, IS_ALONE, *ELECTS[:2], ELECTS[6]),
+    step("elect", NO_PRODUCER, BOTH, IS_ALONE, *ELECTS[:2], ELECTS[6], *RESTARTS),
     step(
         "report",
         _checking(invariants.follows_the_protocol),

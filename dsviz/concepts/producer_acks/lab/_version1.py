@@ -11,6 +11,7 @@ from dsviz.concepts.producer_acks.lab._situations import (
     IS_CUT_OFF,
     KNOWS,
     NO_PRODUCER,
+    RESTARTS,
     RUNS,
 )
 from dsviz.grading.kit import (
@@ -72,4 +73,5 @@ VERSION1 = Version1(
         Renamed("unsure", "unknown"),
         Renamed("beat", "heartbeat"),
     ),
+    spared=tuple(situation.name for situation in RESTARTS),
 )
