@@ -57,6 +57,11 @@ def submissions(lab: Lab, count: int = COUNT, seed: int = 1) -> Iterator[tuple[s
         yield kind, json.dumps(made)
 
 
+def variety(lab: Lab) -> int:
+    """Return the size of the smallest class that has every answer. Larger ones repeat the code."""
+    return len(list(_makers(lab)))
+
+
 def _makers(lab: Lab) -> Iterator[tuple[str, Callable[[], Notebook | str]]]:
     slug = lab.slug
     master = ROOT / "solutions" / slug / f"{slug}.ipynb"

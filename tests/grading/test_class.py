@@ -44,8 +44,10 @@ def test_a_split_cell_is_no_python_until_it_is_joined(lab):
 def test_the_whole_class_gets_what_it_deserves_here_and_on_dask(lab, tmp_path):
     from distributed import LocalCluster
 
-    bench.hand_in(tmp_path, lab, bench.COUNT)
-    kinds = [kind for kind, _ in bench.submissions(lab)]
+    # A larger class repeats the same code at the same seeds, so one lab is enough to test size.
+    count = bench.COUNT if lab.slug == "00-your-first-node" else bench.variety(lab)
+    bench.hand_in(tmp_path, lab, count)
+    kinds = [kind for kind, _ in bench.submissions(lab, count)]
     with bench.local(2) as executor:
         _, here = bench.marked(tmp_path, executor)
     cluster = LocalCluster(
