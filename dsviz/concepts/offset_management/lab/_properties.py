@@ -103,7 +103,8 @@ RULES = {
     invariants.LIMITED: Rule(4, "Do you check for a free worker before each record?"),
     invariants.ONCE: Rule(1),
     invariants.HANDOVER: Rule(
-        5, "Messages can be delayed. Do you compare each one's epoch with your own?"
+        5,
+        "Messages can be delayed. Do you release only your own epoch, and start nothing afterward?",
     ),
     invariants.REPORTED: Rule(
         6, "Only None means that the offset is missing. Where is it safe to start?"

@@ -88,6 +88,16 @@ REASSIGNED = Situation(
     ],
     setting=replace(RUNS, spread=1),
 )
+AFTER_RELEASE = Situation(
+    "records arrive after the release",
+    "A delayed reply can still match your position. Does a revoke stop you from starting records?",
+    lambda at: [Delay(100, "log", "c1", 50, 5)],  # the last reply before the first revoke
+)
+REVOKE_AFTER_CRASH = Situation(
+    "a revoke from before a crash is delayed",
+    "After a restart your epoch is 0, so an old revoke has a higher one. Do you ignore it too?",
+    lambda at: [Delay(20, "log", "c1", 60, 30), Crash("c1", 65), Restart("c1", 70)],
+)
 FROM_ZERO = Situation(
     "the log starts at offset 0",
     "Do you distinguish offset 0 from None?",
@@ -127,7 +137,15 @@ STORM = Schedule(
 
 COUNTED = situations(ALONE, "the number is true", 2, *COUNTS, label="commits are safe")
 SHARED = situations(
-    RUNS, "the log changes hands", 2, *SHARES, AIMED, REASSIGNED, label="handovers are safe"
+    RUNS,
+    "the log changes hands",
+    2,
+    *SHARES,
+    AIMED,
+    REASSIGNED,
+    AFTER_RELEASE,
+    REVOKE_AFTER_CRASH,
+    label="handovers are safe",
 )
 FOUND = situations(RUNS, "a lost offset", 1, GONE, FROM_ZERO, label="a missing offset is handled")
 GRADED = (COUNTED, SHARED, FOUND)

@@ -16,11 +16,13 @@ from dsviz.concepts.offset_management.lab._properties import (
     never_back,
 )
 from dsviz.concepts.offset_management.lab._situations import (
+    AFTER_RELEASE,
     ALONE,
     COUNTS,
     FROM_ZERO,
     GONE,
     REASSIGNED,
+    REVOKE_AFTER_CRASH,
     RUNS,
     SHARES,
 )
@@ -134,6 +136,9 @@ LOST_RELEASE = replace(
     advice="Do you answer every revoke again, and start nothing in between?",
     faults=lambda at: [Cut("c1", "log", 93, 4)],
 )
+LATE_RECORDS = replace(
+    AFTER_RELEASE, faults=lambda at: [Delay(50, "log", "c1", 70, 5)], setting=HANDOVER.setting
+)
 OLD_REVOKE = replace(SHARES[4], after=(130, 25, 350))
 EXPIRED = replace(
     GONE,
@@ -161,9 +166,14 @@ CHECKS = (
         HANDOVER,
         LOST_RELEASE,
         *_in(RUNS, SHARES[0]),
+        LATE_RECORDS,
     ),
     step(
-        "epoch", COMPLETE, _with("FencedConsumer"), OLD_REVOKE, *_in(RUNS, *SHARES[:4], REASSIGNED)
+        "epoch",
+        COMPLETE,
+        _with("FencedConsumer"),
+        OLD_REVOKE,
+        *_in(RUNS, *SHARES[:4], REASSIGNED, REVOKE_AFTER_CRASH),
     ),
     step("reset", COMPLETE, _with("Consumer"), EXPIRED, *_in(RUNS, GONE, FROM_ZERO)),
 )

@@ -7,10 +7,12 @@ from functools import partial
 from dsviz.concepts.offset_management.lab._cluster import cluster
 from dsviz.concepts.offset_management.lab._properties import JUDGED
 from dsviz.concepts.offset_management.lab._situations import (
+    AFTER_RELEASE,
     COUNTS,
     FROM_ZERO,
     GONE,
     REASSIGNED,
+    REVOKE_AFTER_CRASH,
     RUNS,
     SHARES,
 )
@@ -43,4 +45,5 @@ VERSION1 = Version1(
         ),
     ),
     nodes={"oncall": "duty"},
+    spared=(AFTER_RELEASE.name, REVOKE_AFTER_CRASH.name),
 )
