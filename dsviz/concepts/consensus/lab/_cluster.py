@@ -68,6 +68,18 @@ def electorate(kind: str, classes: Classes, seed: int, over: float) -> Scenario:
     return Scenario("an election", nodes, over + WITHIN, Network(2.0))
 
 
+def scripted(script: tuple[Op, ...], classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a run that sends each request of `script` once, and ends with a write and a read."""
+    until = over + WITHIN
+    write, read = Op("write", "log", "z", "s1", over + EVERY), Op("read", "log", to="s1", at=until)
+    nodes = {
+        "client": OpenLoop(operations=script, timeout=until),
+        "app": App(operations=(write,), timeout=900.0),
+        "reader": App(operations=(read,), timeout=900.0),
+    } | dict.fromkeys(SERVERS, classes["Raft"]())
+    return Scenario("three servers", nodes, until + 80, Network(2.0))
+
+
 def figure8(classes: Classes, seed: int, over: float, old: tuple[str, ...] = ("x",)) -> Scenario:
     """Return three servers where only s1 receives the writes `old` and only s2 receives write y."""
     later = over + WITHIN

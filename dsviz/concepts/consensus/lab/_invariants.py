@@ -14,6 +14,7 @@ from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
 
 NEW_TERM = "a candidate starts a new term"
+TERM_ZERO = "a new server starts in term 0"
 ONE_VOTE = "one vote per term"
 GRANTS = "a server votes and then waits"
 MAJORITY = "a leader has a majority"
@@ -78,6 +79,15 @@ def starts_a_new_term(trace: Trace) -> Verdict:
     if not any(step.sends("request_vote") for step in timeline(trace)):
         return Verdict(NEW_TERM, "violated", "no server ever asked for votes", trace.duration)
     return Verdict(NEW_TERM, "ok", "Every candidate started a new term and voted for itself.")
+
+
+def starts_in_term_zero(trace: Trace) -> Verdict:
+    """Check that the first election of a run is for term 1."""
+    first = next((step for step in timeline(trace) if step.sends("request_vote")), None)
+    if first is not None and first.field("term") != 1:
+        did = f"started the first election in term {first.field('term')}"
+        return first.violates(TERM_ZERO, did, "but a server with an empty disk starts in term 0")
+    return Verdict(TERM_ZERO, "ok", "The first election was for term 1.")
 
 
 def _grants(step: Step) -> bool:

@@ -14,16 +14,23 @@ from dsviz.concepts.consensus.lab._cluster import (
     reelected,
     reelected_with_more_writes,
     reelected_without_restart,
+    scripted,
 )
 from dsviz.concepts.consensus.lab._properties import ELECTED, JUDGED
 from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Partition, PowerLoss, Restart
+from dsviz.sim.node import Op
 
 RUNS = Setting(partial(cluster, "Raft", 100), JUDGED, ("Raft",))
 CHOOSES = Setting(partial(electorate, "Raft"), ELECTED, ("Raft",))
 FIGURE8 = Setting(figure8, JUDGED, ("Raft",), begin=100.0, spread=1)
 REELECTED = replace(FIGURE8, cluster=reelected)
+
+
+def _sending(*script: Op) -> Setting:
+    return replace(RUNS, cluster=partial(scripted, script))
+
 
 CALM = Situation(
     "no faults",
@@ -166,6 +173,46 @@ LOGS = (
         ],
     ),
 )
+LATER_TERM = Situation(
+    "a follower's conflicting entry has a higher term than the leader's",
+    "The follower's entry was never committed, so the leader's entry must replace it. Do you treat "
+    "any other term as a conflict, both in the consistency check and when you store entries?",
+    lambda at: [
+        Partition(("s1",), ("s2", "s3"), 100, 35),  # only s1 has x, from term 1
+        Crash("s1", 130),
+        Crash("s3", 215),  # only s2 has y, from term 2
+        Crash("s2", 235),
+        Restart("s1", 245),
+        Restart("s3", 280),  # s1 is reelected
+        Restart("s2", 380),  # x replaces y
+        Crash("s1", 480),  # so that s2 leads, and its log is read
+    ],
+    setting=_sending(
+        Op("write", "log", "w0", "s1", 80),
+        Op("write", "log", "x", "s1", 105),
+        Op("write", "log", "y", "s2", 220),
+        Op("write", "log", "w1", "s1", 420),
+        Op("read", "log", to="s1", at=450),
+    ),
+)
+MANY_REJECTIONS = Situation(
+    "a follower with an empty log rejects several heartbeats",
+    "The leader receives more rejections than its log has entries. Does it stop going back when "
+    "it reaches the first entry?",
+    lambda at: [
+        Crash("s3", 70),
+        Crash("s1", 110),
+        Restart("s1", 111),  # s1 is reelected, and assumes that s3 has both entries
+        Restart("s3", 180),
+        Delay(70, "s3", "s1", 180, 70),
+        Cut("s1", "s3", 250, 75),  # no retry succeeds before the last rejection arrives
+        Crash("s1", 400),
+        Crash("s2", 400),
+        Restart("s2", 460),  # so that s3 leads, and its log is read
+    ],
+    setting=_sending(Op("write", "log", "w0", "s1", 80), Op("write", "log", "w1", "s1", 100)),
+)
+REPAIRS = (LATER_TERM, MANY_REJECTIONS)
 READS = (
     CALM,
     Situation(
@@ -261,7 +308,9 @@ STORM = Schedule(
 )
 
 ELECTS = situations(CHOOSES, "one leader a term", 1, *ELECTIONS, label="leader election")
-KEEPS = situations(RUNS, "what is reported stays", 2, *LOGS, AIMED, label="log replication")
+KEEPS = situations(
+    RUNS, "what is reported stays", 2, *LOGS, AIMED, *REPAIRS, label="log replication"
+)
 READS_NEW = situations(RUNS, "reads are new", 1, *READS, label="linearizable reads")
 COMMITS = situations(FIGURE8, "committed is committed", 1, *OVERWRITES, label="commit rule")
 GRADED = (ELECTS, KEEPS, READS_NEW, COMMITS)

@@ -16,6 +16,7 @@ from dsviz.concepts.consensus.lab._situations import (
     LOGS,
     OVERWRITES,
     READS,
+    REPAIRS,
     RUNS,
 )
 from dsviz.grading.kit import Setting, Situation, promises, step
@@ -208,7 +209,7 @@ CHECKS = (
     ),
     step(
         "remember",
-        ELECTING,
+        replace(ELECTING, promises=(*ELECTING.promises, invariants.starts_in_term_zero)),
         {"Raft": "DurableElector"},
         *_named("a follower loses power after", "a candidate loses", "the leader crashes and"),
     ),
@@ -232,6 +233,7 @@ CHECKS = (
         CONFLICT,
         *_named("a deposed leader"),
         *_named("a partitioned leader", setting=BUSY),
+        *REPAIRS,
     ),
     step(
         "restrict",

@@ -12,6 +12,7 @@ from dsviz.concepts.consensus.lab._situations import (
     LOGS,
     OVERWRITES,
     READS,
+    REPAIRS,
     RUNS,
 )
 from dsviz.grading.kit import Renamed, Setting, Version1, situations
@@ -36,4 +37,5 @@ VERSION1 = Version1(
         Renamed("have", "append_reply", {"upto": "match_index"}, implies={"success": True}),
         Renamed("differ", "append_reply", implies={"success": False}),
     ),
+    spared=tuple(one.name for one in REPAIRS),
 )
