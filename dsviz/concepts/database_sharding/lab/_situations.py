@@ -179,6 +179,25 @@ STALE_FREEZE = Situation(
     after=(0, 20),
     setting=SHUTTLING,
 )
+LOST_ACK = Situation(
+    "an ack is lost, and the next copy has both old and new entries",
+    "The message starts in the middle of the bucket. How many of its entries must the shard skip?",
+    lambda at: [
+        Cut("s1", "mv", at - 20, 245),  # without a report, the owner is not frozen
+        Cut("s2", "s1", at + 55, 45),
+        Cut("s1", "s2", at + 95, 130),
+    ],
+)
+EARLY_REPORT = Situation(
+    "a restarted rebalancer gets a report before it hears from the map",
+    "The rebalancer does not know of any move yet. What does it compare the report with?",
+    lambda at: [
+        Delay(30, "s1", "mv", at - 20, 30),
+        Crash("mv", at),
+        Cut("map", "mv", at, 60),
+        Restart("mv", at + 6),
+    ],
+)
 STORM = Schedule(
     ("Crash", "PowerLoss", "Pause", "Cut", "Loss", "Delay", "Duplicate", "Reorder"),
     count=(1, 3),
@@ -208,10 +227,24 @@ KEYS = places(
     label="placement is even and consistent",
 )
 SAFE = situations(
-    RUNS, "nothing is lost on the way", 3, *HANDS_OVER, OVERTAKEN, AIMED, label="no write is lost"
+    RUNS,
+    "nothing is lost on the way",
+    3,
+    *HANDS_OVER,
+    OVERTAKEN,
+    AIMED,
+    LOST_ACK,
+    label="no write is lost",
 )
 DONE = situations(
-    RUNS, "the bucket arrives", 1, *GOES_ON, *STRAGGLERS, STALE_FREEZE, label="the move finishes"
+    RUNS,
+    "the bucket arrives",
+    1,
+    *GOES_ON,
+    *STRAGGLERS,
+    STALE_FREEZE,
+    EARLY_REPORT,
+    label="the move finishes",
 )
 GRADED = (KEYS, SAFE, DONE)
 HIDDEN = hidden(

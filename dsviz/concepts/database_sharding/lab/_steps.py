@@ -11,8 +11,10 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.database_sharding.lab._cluster import Map, Router, asked
 from dsviz.concepts.database_sharding.lab._properties import JUDGED, arrives
 from dsviz.concepts.database_sharding.lab._situations import (
+    EARLY_REPORT,
     GOES_ON,
     HANDS_OVER,
+    LOST_ACK,
     MORE_SHARDS,
     OVERTAKEN,
     RUNS,
@@ -175,6 +177,11 @@ OVERLAP = Situation(
     "Which of these entries does the shard already have?",
     lambda at: [Delay(30, "s1", "s2", 12, 4)],
 )
+PARTLY_NEW = replace(
+    LOST_ACK,
+    faults=lambda at: [Cut("s1", "mv", 0, 110), Cut("s2", "s1", 45, 40), Cut("s1", "s2", 80, 30)],
+    setting=_small((2, 45, 80, 86, 92), (12,), 180),
+)
 STALE_ROUTER = replace(HANDS_OVER[1], faults=lambda at: [Cut("map", "r1", 10)])
 OLD_MAP = replace(
     HANDS_OVER[4], faults=lambda at: [Cut("map", "r1", 10), Delay(50, "map", "s1", 0, 1)]
@@ -215,7 +222,7 @@ CHECKS = (
     ),
     step("put", ONE_SHARD, _shard("BasicShard"), NO_FAULTS, POWER_FAILS),
     step("retry", ONE_SHARD, _shard("IdempotentShard"), LOST_REPLY),
-    step("copy", COPYING, _shard("CopyingShard"), OVERLAP, COPY_LOSES_POWER),
+    step("copy", COPYING, _shard("CopyingShard"), OVERLAP, COPY_LOSES_POWER, PARTLY_NEW),
     step("map", QUIET_MOVE, _shard("RedirectingShard"), STALE_ROUTER, OLD_MAP),
     step("freeze", BUSY_MOVE, _shard("FreezingShard"), DURING_HANDOVER, SLOW_ASSIGN),
     step("freeze", RUNS, _shard("FreezingShard"), *HANDS_OVER[2:4], HANDS_OVER[5], OVERTAKEN),
@@ -224,5 +231,5 @@ CHECKS = (
     step("poll", SLOW_MOVE, _rebalancer("PollingRebalancer"), CRASH, LOST_COPY),
     step("poll", RUNS, _rebalancer("PollingRebalancer"), GOES_ON[0], GOES_ON[2]),
     step("report", THERE_AND_BACK, _rebalancer("Rebalancer"), LATE_COPY),
-    step("report", RUNS, _rebalancer("Rebalancer"), *STRAGGLERS[1:], GOES_ON[1]),
+    step("report", RUNS, _rebalancer("Rebalancer"), *STRAGGLERS[1:], GOES_ON[1], EARLY_REPORT),
 )

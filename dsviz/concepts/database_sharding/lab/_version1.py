@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from dsviz.concepts.database_sharding.lab._situations import (
+    EARLY_REPORT,
     GOES_ON,
     HANDS_OVER,
+    LOST_ACK,
     MORE_SHARDS,
     RUNS,
     STALE_FREEZE,
@@ -44,5 +46,5 @@ VERSION1 = Version1(
         ),
     ),
     messages=(Renamed("have", "ack", {"upto": "count"}),),
-    spared=(STALE_FREEZE.name,),
+    spared=(STALE_FREEZE.name, LOST_ACK.name, EARLY_REPORT.name),
 )
