@@ -90,6 +90,11 @@ def counts_are_right(trace: Trace) -> Verdict:
             said = f"two increments both returned {op.result}, at "
             said += f"{owners[op.result].return_ms:,.0f} and {op.return_ms:,.0f} ms"
             return broken(name, trace, said, owners[op.result], op)
+    for op in told:
+        if op.f == "add" and op.result < 1:
+            said = f"{op.process}'s increment returned {op.result} at {op.return_ms:,.0f} ms, but "
+            said += "a counter starts at 0, so its first increment returns 1"
+            return broken(name, trace, said, op)
     return Verdict(name, "ok", "The counters were linearizable.")
 
 
@@ -117,6 +122,18 @@ def reads_are_near(trace: Trace) -> Verdict:
             said = f"{op.process}, in the leader's region, read at {op.call_ms:,.0f} ms and "
             return broken(name, trace, f"{said}waited {took:,.0f} ms", op)
     return Verdict(name, "ok", "Reads were local.")
+
+
+@labeled("the lease lasts as long as is safe")
+def lease_is_used(trace: Trace) -> Verdict:
+    """Check that each read is answered, in a run that ends just before the longest safe lease."""
+    name = "the lease is used"
+    for op in trace.history():
+        if op.f == "get" and op.status != "ok":
+            said = f"{op.process}'s read at {op.call_ms:,.0f} ms was not answered, although no "
+            said += "other leader could have been elected yet, even with the worst clock drift"
+            return broken(name, trace, said, op)
+    return Verdict(name, "ok", "The leader answered reads for as long as that was safe.")
 
 
 def counted(trace: Trace, verdict: Verdict) -> str | None:

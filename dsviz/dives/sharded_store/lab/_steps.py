@@ -14,6 +14,7 @@ from dsviz.dives.sharded_store.lab._properties import (
     copies_have_their_place,
     counts_are_right,
     goes_on,
+    lease_is_used,
     reads_are_near,
 )
 from dsviz.dives.sharded_store.lab._situations import MOVED, OTHERS, PLACES, RUNS, STAYS, STORED
@@ -112,6 +113,14 @@ DRIFT = Situation(
     ],
     setting=_small(4000, web=(250, 1200), reads=(720, 3300)),
 )
+# The last confirmed heartbeat is sent at 885 ms, so the longest safe lease ends at 2,285 ms.
+LATE_READ = Situation(
+    "the leader is cut off, and a read arrives just before its lease should end",
+    "Your lease is safe, but shorter than it has to be. While a follower's clock counts LEASE ms, "
+    "what is the least that the leader's clock counts?",
+    lambda at: [Partition(("a1",), OTHERS, at)],
+    setting=_small(2280, web=(250,), reads=(2250,)),
+)
 MOVE = Situation(
     "c2 replaces c1",
     "Does each call find the next step from the current members, and does the last one reply?",
@@ -154,6 +163,7 @@ CHECKS = (
     _shard("lease", "LeaseReader", LEASING, *READS[:3], SLOW_ACKS),
     _shard("drift", "SafeLeaseReader", JUDGED, DRIFT, *READS[:3], *_graded("clocks")),
     _shard("drift", "SafeLeaseReader", (no_errors, reads_are_near), LOCAL_READS),
+    _shard("drift", "SafeLeaseReader", (no_errors, lease_is_used), LATE_READ),
     _shard("move", "Mover", MOVING, MOVE, INTERRUPTED),
     _shard("one-change", "CarefulMover", MOVING, SPLIT, MOVE, *_graded("the leader's messages")),
     _shard(
