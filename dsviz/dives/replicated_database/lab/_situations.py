@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.dives.replicated_database import runs
 from dsviz.dives.replicated_database.lab import _invariants as invariants
-from dsviz.dives.replicated_database.lab._cluster import MONITORS, SERVERS, cluster
+from dsviz.dives.replicated_database.lab._cluster import MONITORS, SERVERS, cluster, few_writes
 from dsviz.dives.replicated_database.lab._properties import ANSWERED, JUDGED
 from dsviz.grading.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import (
@@ -36,6 +37,18 @@ def with_a_reader(at: float, monitors: tuple[str, ...] = MONITORS) -> list[Fault
     """
     quiet = [Cut(writer, "a", at - 25, 325) for writer in ("app", "atm")]
     return [*quiet, Partition(("a", "reader"), ("b", "c", "app", "atm", *monitors), at, 300)]
+
+
+def late_request(at: float) -> list[Fault]:
+    """Keep b a candidate in epoch 1, which a wins, until its request reaches c in epoch 2."""
+    return [
+        Partition("a", "b", 0, at + 200),
+        Delay(40, "c", "a", 0, 20),  # so that b starts an election too
+        Delay(at + 150, "b", "c", 0, 40),
+        *(Cut(monitor, "b", 35, at + 165) for monitor in MONITORS),  # it starts no other one
+        Crash("a", at),
+        Restart("a", at + 5),
+    ]
 
 
 RUNS = Setting(partial(cluster, "Database"), JUDGED, ("Database",))
@@ -197,6 +210,26 @@ _LATE_PROMISE = Situation(
         Crash("b", at),
     ],
 )
+MISSED_ELECTION = Situation(
+    "the only standby has missed the election",
+    "This WAL is from an epoch that the standby has not heard of. Should it be fenced?",
+    lambda at: [Cut("a", "c", 0, 20), Crash("b", at)],
+)
+LATE_REQUEST = Situation(
+    "a request_vote from an earlier epoch arrives late",
+    "The voter has moved on to a newer epoch. Could the older one have a primary already?",
+    late_request,
+)
+WRITTEN_SINCE = Situation(
+    "another client has written since the read's LSN",
+    "The commit LSN is already past the LSN of the read. Does the read still get an answer?",
+    setting=replace(
+        RUNS,
+        cluster=lambda classes, seed, over: few_writes(
+            classes, 240, app=(45,), atm=(65,), own=(125,)
+        ),
+    ),
+)
 FAILOVER = Situation(
     "the primary crashes and restarts", "", lambda at: [Crash("a", at), Restart("a", at + 170)]
 )
@@ -235,9 +268,13 @@ SAFE = situations(
     STALE,
     FORGETS,
     _LATE_PROMISE,
+    MISSED_ELECTION,
+    LATE_REQUEST,
     label="acknowledged writes survive",
 )
-FRESH = situations(RUNS, "reads are new", 2, *COPIES[1:], *READS, AIMED, label="reads are fresh")
+FRESH = situations(
+    RUNS, "reads are new", 2, *COPIES[1:], *READS, AIMED, WRITTEN_SINCE, label="reads are fresh"
+)
 HIDDEN = hidden(
     RUNS,
     "mishaps of all kinds, hidden seeds",

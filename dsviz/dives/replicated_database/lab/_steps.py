@@ -15,7 +15,14 @@ from dsviz.dives.replicated_database.lab._invariants import (
     reveals_only_what_is_safe,
 )
 from dsviz.dives.replicated_database.lab._properties import reads_are_new
-from dsviz.dives.replicated_database.lab._situations import _LATE_PROMISE, RUNS, STALE
+from dsviz.dives.replicated_database.lab._situations import (
+    _LATE_PROMISE,
+    LATE_REQUEST,
+    RUNS,
+    STALE,
+    WRITTEN_SINCE,
+    late_request,
+)
 from dsviz.dives.replicated_database.lab._step_properties import (
     all_are_answered,
     keeps_what_it_announced,
@@ -163,6 +170,7 @@ OLD_PRIMARY = (
         app=(45, 265),
     ),
 )
+NEWER_WAL = _small("a standby has missed the election", 130, Cut("a", "c", 0, 20), app=(45,))
 _RETURNS = (Partition("a", ("b", "c", "app", *MONITORS), 85, 190), Crash("b", 270))
 DIVERGED = (
     _small("the candidate's WAL is longer but older", 480, *_RETURNS, app=(45, 250), atm=(95, 105)),
@@ -182,6 +190,7 @@ RIVALS = _small(
     Delay(40, "c", "a", 0, 20),
     app=(145,),
 )
+OLD_REQUEST = _small(LATE_REQUEST.name, 360, *late_request(85), app=(65,))
 LATE_VOTE = _small(
     "a vote from an earlier election arrives late",
     390,
@@ -309,6 +318,7 @@ CHECKS = (
         "epoch, while every other WAL is handled as before?",
         SURVIVING,
         *OLD_PRIMARY,
+        NEWER_WAL,
     ),
     _step(
         "newest-wal",
@@ -326,6 +336,7 @@ CHECKS = (
         ELECTING,
         RIVALS,
         PRIMARY_CRASHES,
+        OLD_REQUEST,
     ),
     _step("late-reply", "FailoverServer", _CURRENT, ELECTING, LATE_VOTE),
     _step(
@@ -343,6 +354,7 @@ CHECKS = (
         "that has reached the read's LSN?",
         READING,
         *OWN_READS,
+        WRITTEN_SINCE,
     ),
     _step(
         "latest",

@@ -11,9 +11,12 @@ from dsviz.dives.replicated_database.lab._situations import (
     COPIES,
     FORGETS,
     KEPT,
+    LATE_REQUEST,
+    MISSED_ELECTION,
     READS,
     RUNS,
     STALE,
+    WRITTEN_SINCE,
 )
 from dsviz.grading.kit import Renamed, Version1, situations
 
@@ -41,4 +44,5 @@ VERSION1 = Version1(
         Renamed("read", "read", {"position": "lsn"}),
         Renamed("ok", "ok", {"position": "lsn"}),
     ),
+    spared=(MISSED_ELECTION.name, LATE_REQUEST.name, WRITTEN_SINCE.name),
 )
