@@ -59,6 +59,41 @@ def test_each_step_passes_before_the_later_ones_are_written_and_not_before_it_is
         assert passes(lab, step.id, code), step.id
 
 
+def with_pass_in_every_blank(lab):
+    code = read_submission(ROOT / "labs" / lab.slug / f"{lab.slug}.ipynb").code()
+    return {cell: re.sub(r"raise NotImplementedError.*", "pass", code[cell]) for cell in code}
+
+
+@every_lab
+def test_code_that_does_nothing_passes_no_step_and_earns_no_points(lab):
+    code = with_pass_in_every_blank(lab)
+    assert [step.id for step in lab._guide.steps if passes(lab, step.id, code)] == []
+    classes, runs = executed(compiled(code)), Runs()
+    marks = (run_check(lab, one, classes, True, runs=runs, explain=False) for one in lab.checks)
+    assert [mark.name for mark in marks if mark.points] == []
+
+
+#: Doing nothing is a correct answer to the first, and loops forever in the second.
+NOT_TRIED_EMPTY = {("05-idempotence", "timeout"), ("21-time-and-order", "log")}
+
+
+@every_lab
+def test_a_step_that_does_nothing_fails_although_the_others_are_correct(lab):
+    empty = with_pass_in_every_blank(lab)
+    solved = empty | {step.id: reference(lab)[step.id] for step in lab._guide.steps}
+    for step in lab._guide.steps:
+        if (lab.slug, step.id) not in NOT_TRIED_EMPTY:
+            assert not passes(lab, step.id, solved | {step.id: empty[step.id]}), step.id
+
+
+def test_a_value_that_a_property_cannot_read_fails_the_check_and_says_so():
+    lab = LABS["17-exactly-once"]
+    classes = executed(compiled(with_pass_in_every_blank(lab)))
+    mark = run_check(lab, next(one for one in lab.checks if one.points), classes, True)
+    assert mark.points == 0
+    assert "Is a `return` missing" in mark.sentence
+
+
 @every_lab
 def test_each_step_rejects_its_own_typical_mistakes(lab):
     wrong = [answer for answer in answers("wrong", lab.slug) if "step" in answer.about]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import NamedTuple
 
 from dsviz._run.history import Operation
@@ -71,6 +72,11 @@ def events_say_all(trace: Trace) -> Verdict:
     for event in trace.select("deliver", kind="withdraw"):
         received.setdefault(event.data.request, set()).add(_price(event.time))
     for one in added(trace):
+        if not isinstance(one.event, Mapping):
+            said = (
+                f"the event {one.event!r} was appended at {one.at:,.0f} ms; it needs to be a dict"
+            )
+            return Verdict(name, "violated", said, one.at)
         kind, op = one.event.get("type"), asked.get(str(one.event.get("request")))
         wanted = {"type", "amount", "request"} | ({"fee"} if kind == "withdrawn" else set())
         if op is None or kind not in ("deposited", "withdrawn") or not wanted <= one.event.keys():

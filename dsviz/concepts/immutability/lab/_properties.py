@@ -20,6 +20,14 @@ def _of_the_list(judge: Property, trace: Trace) -> Verdict:
     return replace(verdict, sentence=verdict.sentence.replace("the log", "the list"))
 
 
+def some_write_succeeds(trace: Trace) -> Verdict:
+    """Check that an append was acknowledged, for runs that test nothing else about progress."""
+    if any(op.f == "write" and op.status == "ok" for op in trace.history()):
+        return Verdict("goes on", "ok", "An append was acknowledged.")
+    said = f"no append had been acknowledged by {trace.duration:,.0f} ms"
+    return Verdict("goes on", "violated", said, trace.duration)
+
+
 PROMISES: tuple[Property, ...] = (
     no_errors,
     invariants.replies_are_true,

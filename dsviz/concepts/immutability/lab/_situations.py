@@ -14,7 +14,7 @@ from dsviz.concepts.immutability.lab._cluster import (
     cluster,
     undone,
 )
-from dsviz.concepts.immutability.lab._properties import PROMISES
+from dsviz.concepts.immutability.lab._properties import PROMISES, some_write_succeeds
 from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.grading.properties import no_errors
@@ -25,9 +25,10 @@ KINDS = ("read", "page", "publish", "published", "outdated")
 OLD_KINDS = ("list", "commit", "committed", "conflict")  # the adversary sees them untranslated
 
 RUNS = Setting(cluster, PROMISES, CLASSES, {"Writer": Appends})
+TRUTHFUL = (no_errors, invariants.replies_are_true)
 UNDONE = Setting(
     undone,
-    (no_errors, invariants.replies_are_true),
+    (*TRUTHFUL, some_write_succeeds),
     CLASSES,
     {"Writer": Appends},
     begin=BEFORE_UNDO,
@@ -39,7 +40,7 @@ LEASES = tuple(
     Situation(
         f"leases start and end at random (readers: {readers})",
         "",
-        setting=Setting(partial(browsing, readers), UNDONE.promises, ("Store",)),
+        setting=Setting(partial(browsing, readers), TRUTHFUL, ("Store",)),
     )
     for readers in (1, 2)
 )

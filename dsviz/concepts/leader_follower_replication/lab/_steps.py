@@ -189,6 +189,7 @@ CHECKS = (
             checks.sends_only_what_is_missing,
             checks.followers_catch_up,
             checks.followers_reply,
+            checks.writes_are_appended,
         ),
         {"Replica": "Follower"},
         CALM,

@@ -136,6 +136,8 @@ def _breaches(trace: Trace, step: int, spread: bool) -> Iterator[tuple[float, in
             yield at, seq, (TIMES_OUT, f"{late}, and had not timed out")
         if what == "deliver" and data.kind == "get":
             credit, deadline = min(MOST, credit + 1), data.deadline
+            if work is None or work.dst not in servers:
+                yield at, seq, (RESPONDS, "lb received a request, but sent it to no server")
         else:
             due = (n for n, one in tries.items() if abs(one.sent + PATIENCE - at) < EXACTLY)
             number = data.number if what == "deliver" else next(due, 0)

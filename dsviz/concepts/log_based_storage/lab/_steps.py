@@ -95,6 +95,7 @@ def _with(name: str) -> dict[str, str]:
     return {"Store": name}
 
 
+STILL_ANSWERS = _calm("Does every request still get its “ok” when nothing fails?")
 ORDER = "Is the output where its inputs were in the manifest, and does recovery use that order?"
 RESTARTS = _crash("the store restarts after a compaction", ORDER, 75, 44)
 INSTALLING = (
@@ -130,6 +131,7 @@ CHECKS = (
         _crash(
             "the store crashes", "Does the latest record of each key win, even a tombstone?", 29
         ),
+        STILL_ANSWERS,
     ),
     step(
         "sync",
@@ -138,6 +140,7 @@ CHECKS = (
         _power_loss(
             "Is the segment that got the record synced before the reply?", 29, 3.5, 12.5, 17.5
         ),
+        STILL_ANSWERS,
     ),
     step(
         "merge",
@@ -179,6 +182,7 @@ CHECKS = (
             40.5,
             41.5,
         ),
+        STILL_ANSWERS,
     ),
     step(
         "resync",

@@ -49,7 +49,8 @@ def misplaced(shards: int, regions: Any, placed: Any, balance: Balance = BALANCE
     if not isinstance(placed, (list, tuple)) or len(placed) != shards:
         return "the result is not a list with one entry per shard"
     for shard, copies in enumerate(placed):
-        if not isinstance(copies, (list, tuple)) or len({*copies} & {*servers}) != 5:
+        five = isinstance(copies, (list, tuple)) and len(copies) == 5
+        if not five or len({*copies} & {*servers}) != 5:
             return f"shard {shard} is on {copies}, not on five servers"
         for region, gone in regions.items():
             left = sum(server not in gone for server in copies)
