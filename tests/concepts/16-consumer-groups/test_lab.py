@@ -10,13 +10,21 @@ from labtools import ROOT, answers
 
 from dsviz import laws
 from dsviz.concepts.consumer_groups.lab import _situations as cases
-from dsviz.concepts.consumer_groups.lab._cluster import HEARTBEAT, SESSION
+from dsviz.concepts.consumer_groups.lab._cluster import (
+    HEARTBEAT,
+    SESSION,
+    Partner,
+    coordinated,
+    partners,
+)
+from dsviz.concepts.consumer_groups.lab._coordinator_properties import asks_for_little, served
 from dsviz.concepts.consumer_groups.lab._history import acts
 from dsviz.concepts.consumer_groups.lab._properties import ALL
 from dsviz.grading.lab import lab_named
 from dsviz.grading.run import bounded, judged, run_check
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import read_submission
+from dsviz.sim.faults import Crash, Delay
 
 LAB = lab_named("16-consumer-groups")
 MASTER = ROOT / "solutions" / LAB.slug / f"{LAB.slug}.ipynb"
@@ -192,3 +200,16 @@ def test_a_member_that_joins_at_the_moment_a_generation_begins_is_of_the_next_on
     check = dataclasses.replace(LAB.checks[-1], properties=ALL)
     _, verdict = judged(check, cases.bad_links(solution, 30331))
     assert verdict.ok, verdict.sentence
+
+
+@pytest.mark.parametrize("removes", [True, False])
+def test_the_deadline_starts_when_a_delayed_heartbeat_of_a_crashed_member_arrives(removes):
+    """c1 crashes at 5,100 ms, but its last heartbeat renews its session at 7,905 ms."""
+    code = dict(read_submission(MASTER).code())
+    if not removes:
+        code["session"] = code["session"].replace("del self.members[member]", "return")
+    members = {**partners(3), "c1": Partner(gives_back=600.0), "c4": Partner(starts=5000.0)}
+    faults = (Delay(2900, "c1", "coord", at=5000, duration=1), Crash("c1", at=5100))
+    trace = coordinated(executed(compiled(code)), "late", members, 15_000.0, *faults).run(1)
+    assert served(trace).ok == removes
+    assert asks_for_little(trace).ok

@@ -9,7 +9,7 @@ from math import inf
 from dsviz._run.trace import Message, Trace
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.consumer_groups.lab._assignment_properties import one_change, whole
-from dsviz.concepts.consumer_groups.lab._cluster import BOUND, CALM
+from dsviz.concepts.consumer_groups.lab._cluster import BOUND, CALM, HOP
 from dsviz.concepts.consumer_groups.lab._history import Act, Book, acts, broken, count, ours
 from dsviz.sim.faults import Loss
 
@@ -218,7 +218,21 @@ def disturbances(trace: Trace) -> list[float]:
             heard and act.msg.kind in ("join", "leave")
         ):
             moments.add(act.time)
-    return sorted(moments)
+    return sorted(moments.union(_heartbeats_after_crash(trace)))
+
+
+def _heartbeats_after_crash(trace: Trace) -> Iterator[float]:
+    """Yield when a delayed heartbeat of a crashed member arrives. It renews the member's session,
+    so the deadline cannot start earlier."""
+    crashed: dict[str, float] = {}  # the nodes that are down, and since when
+    for act in acts(trace):
+        heartbeat = act.what == "got" and act.msg.kind == "heartbeat"
+        if act.what == "crash":
+            crashed[act.node] = act.time
+        elif act.what == "start":
+            crashed.pop(act.node, None)
+        elif heartbeat and act.time > crashed.get(act.msg.src, inf) + HOP:
+            yield act.time
 
 
 @labeled("no partition stays idle")
