@@ -129,6 +129,7 @@ class BasicMailer(MailerBase):
             self.told.append(msg.order)
             self.disk.write("told", self.told)
             self.disk.sync()
+            self.resume()  # one email per poll is too slow to clear a backlog in time
 
 
 # %% retry
