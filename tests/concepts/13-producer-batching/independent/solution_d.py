@@ -29,7 +29,8 @@ class BatchingProducer(BasicProducer):
         self.reply(call, "returned")
 
     def is_ready(self):
-        return bool(self.batches) and len(self.batches[0]) == BATCH_SIZE
+        # Expired records can shrink the oldest batch, which must not hold back a full one.
+        return any(len(batch) == BATCH_SIZE for batch in self.batches)
 
     def drain(self):
         while self.is_ready():
