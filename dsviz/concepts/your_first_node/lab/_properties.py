@@ -104,10 +104,11 @@ def log_stays_short(trace: Trace) -> Verdict:
     shown = [step for step in states if "log_length" in step.data]
     if not shown:
         return Verdict(SHORT, "violated", "s1 does not list log_length in its shows", 0.0)
-    crashes = [step.time for step in timeline(trace) if step.what == "crash" and step.node == "s1"]
+    starts = [step.event for step in timeline(trace) if step.what == "start" and step.node == "s1"]
     for step in shown:
-        # A crash during a snapshot leaves a full log, and each further one can add a record.
-        extra = sum(at <= step.time for at in crashes[1:])
+        # A crash during a snapshot leaves a full log, and after each further one the server can
+        # find one more record there when it restarts.
+        extra = max(0, starts.index(step.event) - 1) if step.event in starts else 0
         if (length := step.data["log_length"]) not in range(LONGEST_LOG + extra + 1):
             did = f"had {length} records in its log"
             return step.violates(SHORT, did, f"but it may have at most {LONGEST_LOG}")
