@@ -142,9 +142,17 @@ def _code_cells(notebook: dict[str, Any], lab: Lab) -> tuple[list[Cell], list[st
         if seen[name] == len(copies[name]):
             defines = {c for c, where in lab.classes.items() if where == name}
             source, note = _chosen(name, copies[name], defines)
-            cells.append(Cell(label, source, name, ran))
+            at = _place_of_copy(lab, name, cells) if seen[name] > 1 else len(cells)
+            cells.insert(at, Cell(label, source, name, ran))
             notes += note
     return cells, notes
+
+
+def _place_of_copy(lab: Lab, name: str, cells: list[Cell]) -> int:
+    """Return where a copy of a step's cell runs: before the later steps, which extend its class."""
+    steps = list(lab.classes.values()) if lab._guide else []
+    later = steps[steps.index(name) :] if name in steps else []
+    return next((i for i, cell in enumerate(cells) if cell.grade_id in later), len(cells))
 
 
 def _defines(cell: Cell, lab: Lab, name: str) -> bool:

@@ -9,6 +9,7 @@ from labtools import answers
 from benchmarks import grading as bench
 from dsviz.commands.grade import lacking
 from dsviz.grading.lab import all_labs
+from dsviz.grading.submission import submitted
 
 LABS = all_labs()
 every_lab = pytest.mark.parametrize("lab", LABS.values(), ids=list(LABS))
@@ -36,6 +37,13 @@ def test_a_split_cell_is_no_python_until_it_is_joined(lab):
     with pytest.raises(IndentationError):
         compile(parts[1], "second half", "exec")
     compile("\n".join(parts), "both", "exec")
+
+
+@every_lab
+def test_a_copy_of_the_first_step_at_the_end_runs_before_the_later_steps(lab):
+    texts = dict(bench.submissions(lab, bench.variety(lab)))
+    doubled, plain = (submitted(json.loads(texts[kind]), lab) for kind in ("doubled", "solution"))
+    assert list(doubled.code().items()) == list(plain.code().items())
 
 
 @pytest.mark.slow
