@@ -522,7 +522,8 @@ def test_an_installed_full_package_builds_the_same_wheel(student, tmp_path):
     assert done.returncode == 0, done.stderr
     built = dict(texts_of("", Path(tmp_path, "site/home", FILENAME).read_bytes()))
     assert set(built) == set(student)
-    assert (copies(built), answers_in(built)) == (TAUGHT, set())
+    assert {(slug, step, origin_of(name)) for slug, step, name in copies(built)} == TAUGHT
+    assert answers_in(built) == set()
     everything = dict(texts_of("", whole.read_bytes()))
     kept = {name.replace("+student", "") for name in built}
     left_out = (
