@@ -528,5 +528,6 @@ def test_an_installed_full_package_builds_the_same_wheel(student, tmp_path):
     kept = {name.replace("+student", "") for name in built}
     left_out = (
         "/solutions/|cells(-1)?.zip/|/withdrawn/"  # withdrawn code includes part of a solution
+        r"|/interview-cards\."  # exported by a game, if the notebooks have been run in this folder
     )
     assert not [name for name in set(everything) - kept if not re.search(left_out, name)]
