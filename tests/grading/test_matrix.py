@@ -63,7 +63,7 @@ def test_each_equivalent_mutant_has_a_reason_and_a_line_in_the_solution(lab):
 @every_lab
 def test_every_mutant_is_killed_or_equivalent_for_a_reason(lab):
     made, excused = mutants(lab), equivalent(lab)
-    assert len(made) >= 25
+    assert len(made) >= (29 if lab.slug == "07-eventual-consistency" else 30)  # a short solution
     names = Counter(mutant.name for mutant in made)
     tried = [m for m in made if names[m.name] > len(excused.get(m.name, ()))]
     alive = Counter(mutant.name for mutant in tried if not killed(mutant))
