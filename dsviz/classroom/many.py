@@ -285,4 +285,8 @@ def executor_of(where: str, jobs: int) -> Iterator[Executor]:
     except OSError as error:
         raise DsvizError(f"could not reach a Dask scheduler at {address} ({error})") from None
     with client:
+        # Sorted by address, the workers of one machine get consecutive numbers, and so different
+        # processors. A worker that fails here is reported when it gets a notebook.
+        for number, worker in enumerate(sorted(client.nthreads())):
+            client.run(cpu.as_worker, number, workers=[worker], on_error="ignore")
         yield client.get_executor(pure=False, retries=1)
