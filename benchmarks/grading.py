@@ -18,6 +18,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Executor
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -146,6 +147,28 @@ def marked(folder: Path, executor: Executor) -> tuple[float, list[Marked]]:
         return time.monotonic() - begin, rows
 
 
+@contextmanager
+def on_dask(workers: int) -> Iterator[Executor]:
+    """Start a Dask cluster on this machine, whose workers grade one notebook at a time."""
+    import dask
+    from distributed import LocalCluster
+
+    # These only feed Dask's dashboard and warnings, and take CPU time from the graders.
+    quiet = {
+        "distributed.worker.profile.enabled": False,
+        "distributed.admin.tick.interval": "1s",
+        "distributed.admin.system-monitor.gil.enabled": False,
+    }
+    with (
+        dask.config.set(quiet),
+        LocalCluster(
+            n_workers=workers, threads_per_worker=1, host="127.0.0.1", dashboard_address=None
+        ) as cluster,
+        executor_of(cluster.scheduler_address.replace("tcp", "dask"), workers) as executor,
+    ):
+        yield executor
+
+
 def told(rows: list[Marked]) -> list[tuple[Any, ...]]:
     """Return of each row what must not depend on where it was marked: the points of each check."""
     return [
@@ -170,15 +193,9 @@ def classes(count: int = COUNT, peers: bool = True, slugs: Sequence[str] = ()) -
 
 
 def _class(folder: Path, lab: Lab, kinds: Counter[str]) -> list[Row]:
-    from distributed import LocalCluster
-
     with local(2) as executor:
         here, first = marked(folder, executor)
-    # Processes, one task at a time: the judge's own threads are one for each check.
-    cluster = LocalCluster(
-        n_workers=2, threads_per_worker=1, processes=True, host="127.0.0.1", dashboard_address=None
-    )
-    with cluster, executor_of(cluster.scheduler_address.replace("tcp", "dask"), 2) as executor:
+    with on_dask(2) as executor:
         there, second = marked(folder, executor)
     count = len(first)
     mixed = ", ".join(f"{number} {kind}" for kind, number in kinds.most_common())

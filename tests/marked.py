@@ -1,7 +1,7 @@
 """What each answer beside a lab's tests is worth, and why: judged once for all tests of a process.
 
 By the code that marks a submission, yet in this process: the answers are ours, and a process for
-each of their nodes takes ten times as long. `test_labs.py` sees to it that those give the same.
+each of their nodes takes ten times as long. `test_class.py` checks that those give the same.
 """
 
 from __future__ import annotations
@@ -55,6 +55,11 @@ def result(answer: Answer, brief: bool = False) -> Result:
     return results[answer.path, brief]
 
 
+def full_result(answer: Answer) -> Result:
+    """Return what an answer is worth at all hidden seeds, as in a real class."""
+    return _marked(Submission(answer.lab, answer.cells))
+
+
 @cache
 def _master(slug: str) -> Submission:
     return read_submission(ROOT / "solutions" / slug / f"{slug}.ipynb")
@@ -63,6 +68,22 @@ def _master(slug: str) -> Submission:
 def solution(lab: Lab) -> Submission:
     """Return a lab's master."""
     return _master(lab.slug)
+
+
+def told(result: Result) -> str:
+    return "\n".join(f"{m.name}: {m.points}/{m.max} {m.sentence}" for m in result.marks)
+
+
+def fails_and_is_told_why(answer: Answer, found: Result, brief: bool = False) -> None:
+    assert found.points <= 6, told(found)  # 7 of 10 pass
+    failed = [given for given in found.marks if not given.ok]
+    message = answer.about["message"]
+    assert any(message in given.sentence for given in failed), told(found)
+    assert message in failed[0].sentence, told(found)
+    for given in failed:
+        assert given.sentence.startswith("seed "), given.sentence
+    for given in failed[:1] if brief else failed:  # the time may be in the cause
+        assert " ms" in given.sentence, given.sentence
 
 
 def blamed(cause: str) -> list[str]:

@@ -2,9 +2,11 @@
 
 import json
 from collections import Counter
+from operator import itemgetter
 
 import pytest
-from labtools import answers
+from labtools import answers, notebook
+from marked import fails_and_is_told_why, full_result
 
 from benchmarks import grading as bench
 from dsviz.commands.grade import lacking
@@ -13,6 +15,7 @@ from dsviz.grading.submission import submitted
 
 LABS = all_labs()
 every_lab = pytest.mark.parametrize("lab", LABS.values(), ids=list(LABS))
+SAMPLES = ("right", "stronger", "wrong")
 WHOLE = {"solution", "doubled", "split", "huge_outputs", "other_kernel", "right"}
 
 
@@ -46,28 +49,58 @@ def test_a_copy_of_the_first_step_at_the_end_runs_before_the_later_steps(lab):
     assert list(doubled.code().items()) == list(plain.code().items())
 
 
-@pytest.mark.slow
-@pytest.mark.timeout(0)  # hours on a slow machine
-@every_lab
-def test_the_whole_class_gets_what_it_deserves_here_and_on_dask(lab, tmp_path):
-    from distributed import LocalCluster
+class GradedClass:
+    """A lab's synthetic class, graded on this machine. `rows` are in the order of `kinds`."""
 
-    # A larger class repeats the same code at the same seeds, so one lab is enough to test size.
-    count = bench.COUNT if lab.slug == "00-your-first-node" else bench.variety(lab)
-    bench.hand_in(tmp_path, lab, count)
-    kinds = [kind for kind, _ in bench.submissions(lab, count)]
-    with bench.local(2) as executor:
-        _, here = bench.marked(tmp_path, executor)
-    cluster = LocalCluster(
-        n_workers=2, threads_per_worker=1, processes=True, host="127.0.0.1", dashboard_address=None
-    )
-    address = cluster.scheduler_address.replace("tcp", "dask")
-    with cluster, bench.executor_of(address, 2) as executor:
-        _, there = bench.marked(tmp_path, executor)
-    assert bench.told(here) == bench.told(there)
-    for kind, row, other in zip(kinds, here, there, strict=True):
+    def __init__(self, lab, folder):
+        # A larger class repeats the same code at the same seeds, so one lab is enough to test size.
+        count = bench.COUNT if lab.slug == "00-your-first-node" else bench.variety(lab)
+        self.lab, self.folder = lab, folder
+        self.kinds, self._texts = zip(*bench.submissions(lab, count), strict=True)
+        bench.hand_in(folder, lab, count)
+        with bench.local(2) as executor:
+            _, self.rows = bench.marked(folder, executor)
+
+    def row_of(self, answer):
+        """Find a sample answer by its cells, without the first one, which numbers the notebook."""
+        cells = notebook(self.lab.slug, answer.cells)["cells"]
+        return next(
+            row
+            for kind, text, row in zip(self.kinds, self._texts, self.rows, strict=True)
+            if kind in SAMPLES and json.loads(text)["cells"][1:] == cells
+        )
+
+
+@pytest.fixture(scope="module", params=list(LABS))
+def graded(request, tmp_path_factory):
+    return GradedClass(LABS[request.param], tmp_path_factory.mktemp("class"))
+
+
+@pytest.mark.slow
+def test_the_sandbox_changes_no_mark_and_no_hint_whatever_the_answer(graded):
+    fields = itemgetter("name", "points", "max", "sentence")
+    for kind in SAMPLES:
+        for answer in answers(kind, graded.lab.slug):
+            found = full_result(answer)
+            expected = [fields(mark.to_dict()) for mark in found.marks]
+            assert list(map(fields, graded.row_of(answer)["checks"])) == expected, answer.name
+            if kind == "wrong":
+                fails_and_is_told_why(answer, found)
+
+
+@pytest.mark.slow
+def test_the_whole_class_gets_the_same_marks_on_dask(graded):
+    with bench.on_dask(2) as executor:
+        _, there = bench.marked(graded.folder, executor)
+    assert bench.told(graded.rows) == bench.told(there)
+    for kind, row, other in zip(graded.kinds, graded.rows, there, strict=True):
         if kind != "hostile":  # how much of its garbage is read at once is a matter of time
             assert row["checks"] == other["checks"]
+
+
+@pytest.mark.slow
+def test_the_whole_class_gets_what_it_deserves(graded):
+    for kind, row in zip(graded.kinds, graded.rows, strict=True):
         assert row["status"] == "marked", row["reason"]
         if kind in WHOLE:
             assert row["points"] == row["max"], (kind, row["checks"])

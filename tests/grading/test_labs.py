@@ -11,14 +11,14 @@ import re
 
 import pytest
 from labtools import ROOT, answers, notebook, written
-from marked import result, solution, submitted
+from marked import fails_and_is_told_why, result, solution, submitted, told
 
 from dsviz.authoring.lesson_files import read
 from dsviz.authoring.lint import everything_is_written
 from dsviz.concepts import name_of
 from dsviz.content import lessons
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import Lab, Result, all_labs, lab_named
+from dsviz.grading.lab import Lab, all_labs, lab_named
 from dsviz.grading.submission import read_submission
 
 LABS = all_labs()
@@ -40,10 +40,6 @@ def unwritten(lab: Lab) -> list[str]:
     """Return what is not yet written of the lab's lesson; nothing while there is no lesson."""
     there = (ROOT / "course" / f"{lab.slug}.ipynb").exists() and lab.slug in lessons()
     return list(everything_is_written(read(lab.slug))) if there else []
-
-
-def told(result: Result) -> str:
-    return "\n".join(f"{m.name}: {m.points}/{m.max} {m.sentence}" for m in result.marks)
 
 
 @every_lab
@@ -68,27 +64,14 @@ def test_the_unsolved_lab_gets_nothing_and_is_told_what_is_missing(lab):
         assert what in given.sentence, given.sentence
 
 
-def fails_and_is_told_why(answer, brief=True):
-    found = result(answer, brief)
-    assert found.points <= 6, told(found)  # 7 of 10 pass
-    failed = [given for given in found.marks if not given.ok]
-    message = answer.about["message"]
-    assert any(message in given.sentence for given in failed), told(found)
-    assert message in failed[0].sentence, told(found)
-    for given in failed:
-        assert given.sentence.startswith("seed "), given.sentence
-    for given in failed[:1] if brief else failed:  # the time may be in the cause
-        assert " ms" in given.sentence
-
-
 @every("wrong", slice(1))
 def test_the_first_wrong_answer_fails_and_is_told_why(answer):
-    fails_and_is_told_why(answer)
+    fails_and_is_told_why(answer, result(answer, brief=True), brief=True)
 
 
 @every("wrong", slice(1, None))
 def test_another_wrong_answer_fails_and_is_told_why(answer):
-    fails_and_is_told_why(answer)
+    fails_and_is_told_why(answer, result(answer, brief=True), brief=True)
 
 
 @every("stronger")
@@ -101,27 +84,13 @@ def test_an_answer_that_is_stronger_than_asked_passes_and_loses_one_visible_chec
     assert found.points >= 7
 
 
-def is_marked_alike(answer, folder):
-    """Compare with the marks of a notebook, each node in a process of its own."""
-    made = read_submission(written(folder, notebook(answer.lab.slug, answer.cells)))
-    apart = grade(dataclasses.replace(made, lab=submitted(answer).lab))
-    assert told(apart) == told(result(answer))
-
-
 @every_lab
 def test_processes_of_their_own_change_no_mark_and_no_hint(lab, tmp_path):
+    """The slow tests in `test_class.py` make this comparison for every answer."""
     for answer in answers("wrong", lab.slug)[:1]:
-        is_marked_alike(answer, tmp_path)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("kind", ["right", "stronger", "wrong"])
-@every_lab
-def test_processes_of_their_own_change_no_mark_whatever_the_answer(lab, kind, tmp_path):
-    for answer in answers(kind, lab.slug):
-        is_marked_alike(answer, tmp_path)
-        if kind == "wrong":
-            fails_and_is_told_why(answer, brief=False)
+        made = read_submission(written(tmp_path, notebook(lab.slug, answer.cells)))
+        apart = grade(dataclasses.replace(made, lab=submitted(answer).lab))
+        assert told(apart) == told(result(answer))
 
 
 @every_lab
