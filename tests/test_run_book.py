@@ -38,8 +38,17 @@ def test_what_is_no_line_is_not_kept(value, says):
 
 def test_nothing_of_the_answer_is_there_before_it_is_asked_for():
     asked = run_book(NAME)
-    told = dives()["B-replicated-database"].incidents["G1"].pages
+    told = dives()["B-replicated-database"].incidents["G1"]._evidence
     assert told not in f"{asked.state()}{asked!r}{asked.static()}"
+
+
+def test_an_entry_of_an_earlier_release_stays_with_its_questions():
+    answers.keep(NAME, ["A restart alert", "Nothing", "Wait"])
+    asked = run_book(NAME)
+    assert asked.written == ["", "Nothing", "Wait"]
+    asked.commit(["A crash", "One write", "Wait"])
+    assert asked.written == ["A crash", "One write", "Wait"]
+    assert asked.state()["earlier"].endswith("“What alerts you first?”: A restart alert")
 
 
 def test_an_unknown_incident_names_those_that_there_are():

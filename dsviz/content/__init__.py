@@ -273,6 +273,13 @@ class Incident:
     shown: Sequence[float] = (0, 0)  # the period in its console, in ms
     step: float | None = None  # ms for each sample, where the default would alias the traffic
     changes: Sequence[tuple[float, str, str]] = ()  # when, why and what someone changed
+    _evidence: str = ""  # what proves the cause in the console
+    _clues: Sequence[dict[str, Any]] = ()  # the same as conditions, which a test looks for there
+
+
+def _incident(evidence: str = "", clues: Sequence[dict[str, Any]] = (), **fields: Any) -> Incident:
+    fields.setdefault("pages", fields.get("page", ""))
+    return Incident(**fields, _evidence=evidence or fields["pages"], _clues=clues)
 
 
 @dataclass(frozen=True)
@@ -293,7 +300,7 @@ def dives() -> dict[str, Dive]:
     found = {}
     for path in sorted(DIVES.glob("*/dive.toml")):
         data = tomllib.loads(path.read_text(encoding="utf-8"))
-        incidents = {id: Incident(**one) for id, one in data["incident"].items()}
+        incidents = {id: _incident(**one) for id, one in data["incident"].items()}
         questions = path.with_name("questions.toml")
         found[data["slug"]] = Dive(
             data["slug"],

@@ -1,7 +1,7 @@
 // A line of the run book: three short texts, or the same beside what happened.
 
 function view(kit) {
-  const { incident, happened } = kit.state;
+  const { incident, happened, earlier } = kit.state;
   const said = savedNote(kit);
   const after = happened.length > 0;
   kit.root.setAttribute("aria-label", "Run book");
@@ -10,6 +10,7 @@ function view(kit) {
     h("p", { className: "dk-ask" }, h("span", { className: "dk-tag", text: "Run book" }), incident),
     after ? compared(kit) : written(kit),
   );
+  if (earlier) kit.root.append(h("p", { text: earlier }));
   if (after) return;
   kit.root.append(
     h(

@@ -11,7 +11,13 @@ from dsviz.errors import DsvizError
 from dsviz.widgets.kit.base import Kit, script
 
 #: What stands in each line, as questions to whoever writes it.
-ASKS = ("What alerts you first?", "What is lost, and how long is the outage?", "What do you do?")
+ASKS = (
+    "What happened, and what is your evidence?",
+    "What is lost, and how long is the outage?",
+    "What do you do?",
+)
+#: The first of the three saved texts answers this question, so the cause is saved beside them.
+_RETIRED = "What alerts you first?"
 LONGEST = 500  # characters of an answer
 
 
@@ -24,7 +30,7 @@ class RunBook(Kit):
     def __init__(self, name: str, lost: str = "") -> None:
         about = incident(name)
         self.name, self.incident = name, about.what if lost else about.page
-        self.happened = (about.pages, lost, about.do) if lost else ()
+        self.happened = (about._evidence, lost, about.do) if lost else ()
         super().__init__()
 
     def commit(self, value: Any) -> None:
@@ -34,18 +40,23 @@ class RunBook(Kit):
         texts = [str(text or "").strip() for text in value[: len(ASKS)]]
         if max(map(len, texts)) > LONGEST:
             raise DsvizError(f"Shorten your answers to {LONGEST} characters each.")
-        keep(self.name, [*texts, *[""] * (len(ASKS) - len(texts))])
+        cause, *others = *texts, *[""] * (len(ASKS) - len(texts))
+        keep(self.name, [self._saved()[0], *others])
+        keep(f"{self.name}/cause", cause)
         self.refresh()
 
     @property
     def written(self) -> list[str]:
         """What the learner has written, three empty texts without it."""
+        return [str(answer(f"{self.name}/cause") or ""), *self._saved()[1:]]
+
+    def _saved(self) -> list[str]:
         kept = answer(self.name)
         right = isinstance(kept, list) and len(kept) == len(ASKS)
         return [str(text) for text in kept] if right else [""] * len(ASKS)
 
     def state(self) -> dict[str, Any]:
-        written = self.written
+        written, earlier = self.written, self._saved()[0]
         said = (
             "Saved. The result is in the next cell." if any(written) and not self.happened else ""
         )
@@ -55,6 +66,7 @@ class RunBook(Kit):
             "written": written,
             "happened": self.happened,
             "said": said,
+            "earlier": earlier and f"Your earlier answer to “{_RETIRED}”: {earlier}",
         }
 
     def __repr__(self) -> str:
