@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any, NamedTuple
 
 from dsviz.content import concepts
+from dsviz.narration import Stop
 from dsviz.oncall._incident import Incident, Outcome
 from dsviz.oncall._logs import clock_text
 
@@ -22,6 +23,17 @@ def is_solved(incident: Incident, answer: Answer, outcome: Outcome) -> bool:
     """Any action counts that ends the symptom without harm."""
     found = answer.where in incident.right_places and answer.what == incident.cause.what
     return found and outcome.good
+
+
+def stops(incident: Incident, outcome: Outcome) -> list[Stop]:
+    """Return the narration of the run: the cause, the learner's action and its result."""
+    chosen = f"You are paged, and choose “{incident.actions[outcome.action]}”."
+    alert = "The alert has stopped." if outcome.recovered else "The alert is still firing."
+    return [
+        Stop(incident.onset, "The cause", incident.worded(incident.cause.story)),
+        Stop(incident.page.paged_at, "Your action", chosen),
+        Stop(outcome.trace.duration, "The result", " ".join([alert, *outcome.costs])),
+    ]
 
 
 def debrief(incident: Incident, answer: Answer, outcome: Outcome) -> dict[str, Any]:

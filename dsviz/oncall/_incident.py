@@ -32,6 +32,7 @@ class Outcome(NamedTuple):
     seen: Telemetry
     recovered: bool
     costs: list[str]
+    action: str
 
     @property
     def good(self) -> bool:
@@ -209,7 +210,7 @@ class Incident:
             for cost in self.page.costs
             if (found := findings(cost, seen, self._groups, now - STEP_MS))
         ]
-        return Outcome(scenario, trace, seen, not self.fires(seen), costs)
+        return Outcome(scenario, trace, seen, not self.fires(seen), costs, action)
 
     def worded(self, text: str) -> str:
         """Fill in the names of nodes, as in ``{node}``."""

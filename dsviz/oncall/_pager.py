@@ -12,7 +12,7 @@ from dsviz.answers import keep, kept
 from dsviz.content._paths import FIRST_INCIDENT
 from dsviz.errors import DsvizError, listed
 from dsviz.oncall._console import SCRIPTS, STYLE
-from dsviz.oncall._debrief import Answer, debrief, is_solved
+from dsviz.oncall._debrief import Answer, debrief, is_solved, stops
 from dsviz.oncall._incident import Incident, Outcome, cause_of, from_code, incident
 from dsviz.oncall._pages import Page, pages, solved_key
 from dsviz.oncall._script import expand
@@ -149,5 +149,5 @@ class Pager(WithPlayer):
         player = None
         if current and outcome:
             title, seed = "What really happened", current.run_seed
-            player = Player(outcome.scenario, seed, title=title, at=current.onset)
+            player = Player(outcome.scenario, seed, title=title, stops=stops(current, outcome))
         self._show(player)

@@ -98,9 +98,24 @@ def test_each_page_gives_a_new_incident():
 
 def test_the_guided_incident_is_the_one_that_its_steps_describe():
     found = from_code(guided()["code"])
-    assert found.cause.id == "deaf-follower"
-    assert found.seen.logs(containing="no heartbeat", since=100)[0].node == found.where
+    seen = found.seen
+    assert (found.cause.id, found.where) == ("slow-server", "web-2")
+    assert "to 500 on lb" in str(seen.changes[1])
+    assert "release to web-1" in str(seen.changes[2])
+    warnings = [str(line) for line in seen.logs(containing="warn") if line.node == "lb"]
+    assert warnings[0].startswith("03:00:02.8")
+    assert all("web-2" in line for line in warnings)
     pager = on_call("first")
-    assert f"So {found.where} can send but not receive" in str(pager.children[0]._view["steps"])
-    assert click(pager, "act", **RIGHT)["debrief"]["solved"]
-    assert answer(SAVED) is None
+    assert "So web-2 has become slow" in str(pager.children[0]._view["steps"])
+    right = RIGHT | {"where": "web-2", "what": found.cause.what, "action": "drain web-2"}
+    assert click(pager, "act", **right)["debrief"]["solved"]
+    assert answer("path/first-incident") is True
+    assert answer("on-call/storefront/slow-server") is None
+
+
+def test_the_debriefs_player_tells_the_cause_the_action_and_the_result():
+    pager = on_call(CODE)
+    story = click(pager, "act", **RIGHT)["debrief"]["story"]
+    cause, action, result = (stop["text"] for stop in pager.children[1]._view["stops"][-1])
+    assert (cause, result) == (story, "The alert has stopped.")
+    assert "db-1" in action
