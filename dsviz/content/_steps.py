@@ -15,6 +15,8 @@ HINTS = ("question", "approach", "outline")
 FIRST_LAB = "00-your-first-node"
 #: In a design problem, the folder with everything that gives its answer away.
 DEBRIEF = "lab/debrief"
+#: The id of a first step that counts neither for the grade nor for the learner's progress.
+_WARM_UP = "warm-up"
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,10 @@ def folder_of(slug: str) -> Path:
 
 def steps_of(slug: str) -> tuple[Step, ...]:
     """Return the steps of a lab, or none if it is not in the stepwise format."""
+    return tuple(step for step in _with_warm_up(slug) if step.id != _WARM_UP)
+
+
+def _with_warm_up(slug: str) -> tuple[Step, ...]:
     path = folder_of(slug) / FILE
     return _read(path, is_problem(slug)) if path.is_file() else ()
 
@@ -71,7 +77,7 @@ def _read(path: Path, by_title: bool = False) -> tuple[Step, ...]:
                 tuple(table[kind].strip() for kind in HINTS if kind in table),
                 table["title"] if by_title else f"Step {number}",
             )
-            for number, (id, table) in enumerate(tables.items(), 1)
+            for number, (id, table) in enumerate(tables.items(), 0 if _WARM_UP in tables else 1)
         )
     except tomllib.TOMLDecodeError as error:
         raise DsvizError(f"{path} is not valid TOML: {error}") from None

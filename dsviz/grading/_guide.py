@@ -58,10 +58,11 @@ class Guide:
     demo: Demo | None
     benchmark: Benchmark
     workloads: tuple[Workload, ...] = ()
+    warm_ups: tuple[Step, ...] = ()
 
     def step(self, id: str) -> Step:
         """Return a step. Raises DsvizError if the lab has none with this id."""
-        for step in self.steps:
+        for step in (*self.warm_ups, *self.steps):
             if step.id == id:
                 return step
         ids = listed(step.id for step in self.steps)

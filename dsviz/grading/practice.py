@@ -154,7 +154,7 @@ def _marks(
 def _chosen(lab: Lab, step: str | None) -> list[Check]:
     if step is None:
         return [one for one in lab.checks if one.visible and one.points]
-    chosen = [one for one in lab.checks if one.step == step]
+    chosen = [one for one in (*lab._warm_ups, *lab.checks) if one.step == step]
     if not chosen:
         steps = dict.fromkeys(one.step for one in lab.checks if one.step)
         raise DsvizError(f"step={step!r} is not a step of this lab; the steps are {listed(steps)}")

@@ -44,6 +44,9 @@ class ClearLabSolutions(ClearSolutions):
     def _replace_solution_region(self, cell: Any, language: str) -> bool:
         if "starter" in cell.metadata.get("tags", ()):  # an answer that is handed out as it is
             return True
+        if "stub" in cell.metadata:
+            cell.source = "\n".join(cell.metadata.pop("stub"))
+            return True
         if "design" in cell.metadata.get("tags", ()):  # only the names of its classes are given
             names = re.findall(r"^class (\w+)\(Service\)", cell.source, re.MULTILINE)
             cell.source = "\n\n\n".join(EMPTY_CLASS.format(name) for name in names)

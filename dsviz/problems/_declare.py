@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from dsviz.content._steps import steps_of
+from dsviz.content._steps import _with_warm_up, steps_of
 from dsviz.grading._budgets import Workload, within_budgets
 from dsviz.grading._guide import Benchmark, Guide
 from dsviz.grading._search import Search
+from dsviz.grading._search.runs import Cluster
 from dsviz.grading.kit import Rule, Setting, Situation, hidden, lab, situations, step
 from dsviz.grading.lab import Lab, Question
 from dsviz.problems._faults import situations_of
@@ -23,6 +24,7 @@ def design_problem(
     searches: Sequence[Search],
     workloads: Sequence[Workload],
     estimates: Iterable[Question],
+    warm_up: Cluster | None = None,
 ) -> Lab:
     """Return the problem. It has two `searches` and two `workloads`: the core's and the twist's."""
     first, second = steps = steps_of(slug)
@@ -55,5 +57,9 @@ def design_problem(
     benchmark = Benchmark(lambda classes: workloads[0].scenario(classes, 1), "")
     guide = Guide(steps, classes, None, benchmark, tuple(workloads))
     made = lab(slug, title, dict.fromkeys(classes, first.id), checks, estimates, rules=rules)
+    if warm_up:
+        opening = _with_warm_up(slug)[0]
+        check = step(opening.id, replace(runs, cluster=warm_up), same, Situation("the warm-up", ""))
+        guide, made = replace(guide, warm_ups=(opening,)), replace(made, _warm_ups=(check,))
     # The graded checks already have the runs of both steps.
     return replace(made, _guide=guide, _searches=tuple(searches), _superseded=(first.id, second.id))

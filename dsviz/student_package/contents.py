@@ -90,7 +90,7 @@ def _package_files() -> list[Path]:
 def _with_hints(lab: Lab, count: int) -> bytes:
     """Return a ``steps.toml`` with only the first hints of each step, and no comments."""
     lines = []
-    for step in _steps.steps_of(lab.slug):
+    for step in _steps._with_warm_up(lab.slug):
         values = {"title": step.title, "classes": step.classes, "passed": step.passed}
         values |= zip(_steps.HINTS, step.hints[:count], strict=False)
         lines.append(f"[{step.id}]")

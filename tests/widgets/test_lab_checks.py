@@ -263,3 +263,25 @@ def test_validating_with_nbgrader_fails_for_an_unfinished_step(learner, monkeypa
     monkeypatch.setenv("NBGRADER_VALIDATING", "1")
     learner.run("reply")
     assert "not finished yet" in str(learner.run("check-reply").error_in_exec)
+
+
+def test_the_warm_up_of_p1_leads_to_the_first_rule(learner):
+    slug = "P1-url-shortener"
+    cells = {c.id: c.source for c in nbformat.read(ROOT / f"labs/{slug}/{slug}.ipynb", 4).cells}
+    learner.run("given", cells["given"])
+
+    def outcome(step, *bodies):
+        code = cells["design"]
+        for body in bodies:
+            code = code.replace('raise NotImplementedError("write this part")', body, 1)
+        learner.run("design", code).raise_error()
+        learner.run(f"check-{step}", cells[f"check-{step}"]).raise_error()
+        return learner.shown.pop().outcome
+
+    shorten = 'await self.db.put("001", request.url); self.reply(request, "ok", value="001")'
+    resolve = 'self.reply(request, "ok", value=await self.db.get(request.code))'
+    assert outcome("warm-up").status == "unfinished"
+    assert outcome("warm-up", shorten, 'self.reply(request, "ok")').status == "failed"
+    assert outcome("warm-up", shorten, resolve).status == "passed"
+    assert lesson.answer(f"{slug}/lab/warm-up") is None
+    assert outcome("design", shorten, resolve).note == "This breaks rule 1: “Codes are unique”."

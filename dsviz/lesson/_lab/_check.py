@@ -130,7 +130,7 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
             player = _player(lab, step, classes, marks)
     except DsvizError as error:
         outcome = unfinished(current, f"{error}.")
-    if current is not None and outcome.status == "passed":
+    if current and current in guide_of(lab).steps and outcome.status == "passed":
         keep(progress_key(lab.slug, current), True)
     code = code_in(lab, cells, classes)
     cause = diagnosis(lab, code, failures[0]) if failures and outcome.status == "failed" else None
@@ -221,7 +221,8 @@ def _help(lab: Lab, step: Step, code: dict[str, str]) -> Help:
             return _designs.source_of(lab.slug, _designs.OBVIOUS if step.classes else "a")
         return without_markers(packed.read(packed.place(lab.slug), step.id)[step.id])
 
-    fresh = Help(step.hints, solution if packed.has_solution(lab.slug) else None)
+    has_solution = packed.has_solution(lab.slug) and step in guide_of(lab).steps
+    fresh = Help(step.hints, solution if has_solution else None)
     found = _helps.setdefault((lab.slug, step.id), fresh)
     found.yours = without_markers(code.get("design" if is_problem(lab.slug) else step.id, ""))
     return found

@@ -27,12 +27,12 @@ def show_search(lab: Lab, classes: Classes, seed: int, cells: Cells | None) -> A
     """Display the result of the search, and return a player of the failing run, if there is one."""
     made, replay = _first_failure(lab, classes, seed)
     if replay is None:
-        _frontend.display(CheckResult(search_outcome(made, seed, None)))
+        _frontend.display(CheckResult(search_outcome(lab, made, seed, None)))
         return None
     code, failures = code_in(lab, cells, dict(classes)), list[Failure]()
     mark = run_check(lab, replay, classes, hidden=False, author=Reporter(code, failures.append))
     find_cause = diagnosis(lab, code, failures[0]) if failures else None
-    _frontend.display(CheckResult(search_outcome(made, seed, mark), cause=find_cause))
+    _frontend.display(CheckResult(search_outcome(lab, made, seed, mark), cause=find_cause))
     case, trace, verdict = mark.counterexample, mark.trace, mark.verdict
     if case and trace and verdict and practice._can_be_played(mark):
         return player_of(case, case.scenario.checks, (trace, verdict))

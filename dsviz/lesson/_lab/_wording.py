@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 
 from dsviz.content._steps import Step, is_problem
 from dsviz.grading._other_answers import OtherAnswer
+from dsviz.grading._questions.rules import titles
 from dsviz.grading._recording import guide_of
 from dsviz.grading._step_classes import Cells, has_methods, unwritten, with_syntax_error
 from dsviz.grading.lab import Lab, Mark, passing
@@ -56,7 +57,7 @@ def step_outcome(lab: Lab, step: Step, marks: Sequence[Mark]) -> Outcome:
         return Outcome("passed", f"{step.name}{total} passed.", (step.passed,))
     if failed.sentence.startswith(NOT_YET):
         return unfinished(step, failed.sentence.removeprefix(NOT_YET))
-    return _failure(f"{step.name} has not passed yet.", failed)
+    return _failure(lab, f"{step.name} has not passed yet.", failed)
 
 
 def total_outcome(lab: Lab, marks: Sequence[Mark]) -> Outcome:
@@ -76,14 +77,14 @@ def total_outcome(lab: Lab, marks: Sequence[Mark]) -> Outcome:
         return Outcome("passed", title, (f"{more}random faults.",), rows)
     if failed.sentence.startswith(NOT_YET):
         return unfinished(None, failed.sentence.removeprefix(NOT_YET))
-    outcome = _failure(f"The check “{failed.title}” has not passed yet.", failed)
+    outcome = _failure(lab, f"The check “{failed.title}” has not passed yet.", failed)
     if any(mark.breach for mark in marks):
         note = f"Code that breaks a rule gets at most {passing(lab.points) - 1} points."
         outcome = outcome._replace(note=note)
     return outcome._replace(rows=rows)
 
 
-def search_outcome(runs: int, seed: int, mark: Mark | None) -> Outcome:
+def search_outcome(lab: Lab, runs: int, seed: int, mark: Mark | None) -> Outcome:
     """Return the outcome of a search. `mark` is the replay of the run that failed, if one did."""
     if mark is None:
         more = f"Grading repeats this search with other seeds. To try one, add `seed={seed + 1}`."
@@ -96,7 +97,7 @@ def search_outcome(runs: int, seed: int, mark: Mark | None) -> Outcome:
         return Outcome("failed", f"Run {runs:,} failed, but passed when it was repeated.", (said,))
     if mark.sentence.startswith(NOT_YET):
         return unfinished(None, mark.sentence.removeprefix(NOT_YET))
-    return _failure(f"The search found a violation in run {runs:,}.", mark)
+    return _failure(lab, f"The search found a violation in run {runs:,}.", mark)
 
 
 def with_replacements(outcome: Outcome, others: Sequence[OtherAnswer]) -> Outcome:
@@ -116,7 +117,7 @@ def _result(mark: Mark) -> str:
     return f"✗ {_capitalized(mark.report.headline)}" if mark.report else "✗ Failed."
 
 
-def _failure(title: str, mark: Mark) -> Outcome:
+def _failure(lab: Lab, title: str, mark: Mark) -> Outcome:
     """Say what went wrong and why, and fold the rest."""
     report = mark.report
     if report is None:
@@ -124,7 +125,8 @@ def _failure(title: str, mark: Mark) -> Outcome:
     said = tuple(filter(None, (report.violation, report.origin, report.hint)))
     details = [(name, lines) for name, lines in report.sections()[1:] if name != "Hint"]
     raised = mark.verdict is not None and mark.verdict.check == "no errors"
-    note = f"This breaks rule {report.rule}." if report.rule and not raised else ""
+    rule = f": “{name}”" if (name := titles(lab).get(report.rule or 0)) else ""
+    note = f"This breaks rule {report.rule}{rule}." if report.rule and not raised else ""
     return Outcome("failed", title, said, details=tuple(details), note=note)
 
 

@@ -3,7 +3,7 @@
 from dsviz.grading.kit import estimate
 from dsviz.problems._declare import design_problem
 from dsviz.problems.url_shortener.lab._search import SEARCHES
-from dsviz.problems.url_shortener.lab._workloads import WORKLOADS
+from dsviz.problems.url_shortener.lab._workloads import WORKLOADS, one_link
 
 LAB = design_problem(
     "P1-url-shortener",
@@ -22,4 +22,5 @@ LAB = design_problem(
             "how many links exist after ten years, and how large is each?",
         ),
     ),
+    warm_up=one_link,
 )

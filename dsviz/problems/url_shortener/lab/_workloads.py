@@ -17,7 +17,6 @@ from dsviz.sim.scenario import Scenario
 STALE_MS = 150  # for which a deleted link may still resolve
 GUESS = "guess"
 NAME = "a URL shortener"
-NAME = "a URL shortener"
 
 
 class LinkUsers(Users):
@@ -53,6 +52,13 @@ def _urls(random: Random, count: int) -> list[str]:
 
 def _requests(random: Random, kind: str, planned: Iterable[tuple[str, float]]) -> list[Op]:
     return [Op(kind, url, to=random.choice(SERVERS), at=at) for url, at in planned]
+
+
+def one_link(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a link that is created on one server, and followed on another."""
+    url = "example.com/cats"
+    ops = (Op("shorten", url, to="s1", at=1), Op("resolve", url, to="s2", at=50))
+    return on_servers(NAME, classes, LinkUsers(workload=ops), RESPONSE_MS + 80)
 
 
 def everyday(classes: Classes, seed: int, over: float) -> Scenario:
