@@ -60,3 +60,8 @@ def test_a_new_path_starts_without_the_position_on_the_old_one():
 def test_an_unknown_page_is_explained():
     with pytest.raises(DsvizError, match="name a lesson"):
         next_step("quorum")
+
+
+def test_the_first_lab_is_finished_for_a_path_after_its_four_faults():
+    done = catalog()["steps"]["first-lab"]["done"]
+    assert (len(done), done[-1]) == (6, "00-your-first-node/lab/power")

@@ -21,7 +21,7 @@ from dsviz.web.front import SEED
 from dsviz.web.glossary import glossary_page
 from dsviz.web.needs import needs
 from dsviz.web.outline import page_of
-from dsviz.web.pages import KEPT, cells_of, coloured, prose
+from dsviz.web.pages import KEPT, Lesson, cells_of, coloured, prose
 from dsviz.web.review import sheet
 from dsviz.web.session import Session
 
@@ -191,3 +191,19 @@ def test_the_browser_gets_the_bundled_player_and_its_icons_but_not_its_sources()
     assert {"dsviz/draw/node_icons.json", "dsviz/widgets/player.bundle.js"} <= names
     assert {f"dsviz/widgets/{sheet.name}" for sheet in PLAYER_STYLES} <= names
     assert not [name for name in names if "player_parts" in name]
+
+
+@pytest.mark.parametrize(
+    ("text", "collapsed", "waits"),
+    [
+        ("The fix:", False, False),
+        ("It failed.\n\nThe fix:", False, True),
+        ("It failed.", True, True),
+    ],
+)
+def test_a_paragraph_that_introduces_visible_code_is_not_hidden(text, collapsed, waits):
+    told = {"cell_type": "markdown", "id": "text", "source": text, "metadata": {}}
+    code = {"cell_type": "code", "id": "fix", "source": "x = 1", "outputs": []}
+    code["metadata"] = {"jupyter": {"source_hidden": collapsed}}
+    page = Lesson(ROOT / "course/00-start-here.ipynb", [told, code])
+    assert ('class="opening"' in page._text_cell(told)) == waits

@@ -36,5 +36,6 @@ def catalog() -> dict[str, Any]:
 def _page(page: dict[str, Any]) -> dict[str, Any]:
     if not (lab := page.get("lab")):
         return dict(page)
-    done = [progress_key(lab, step) for step in steps_of(lab)]
+    optional = page.get("optional", ())
+    done = [progress_key(lab, step) for step in steps_of(lab) if step.id not in optional]
     return {**page, "address": f"../labs/{lab}/{lab}", "done": done}

@@ -111,12 +111,25 @@ class Lesson:
         return {"cells": self.code, "needs": self.needs}
 
     def _text_cell(self, cell: Cell) -> str:
-        text = _OPENING.sub('<p class="opening">', prose(_source(cell)))
-        if cell["id"] == "next":
+        text = prose(_source(cell))
+        if not self._only_introduces_code(cell, text):
+            text = _OPENING.sub('<p class="opening">', text)
+        if cell["id"] in ("next", "next-early"):
             text = _NEXT
         if self.name in challenges():  # a lesson leads to its own one
             text = text.replace(CHALLENGES, f"{CHALLENGES}#cell-ask-{self.name[:2]}")
         return f'<section class="text" id="{_anchor(cell)}">{text}</section>'
+
+    def _only_introduces_code(self, cell: Cell, text: str) -> bool:
+        """Whether a text has one paragraph, and then comes code that makes no sense without it."""
+        before, listing, _ = text.partition("<pre")
+        following = self.cells[self.cells.index(cell) + 1 :][:1]
+        is_open = any(
+            one["cell_type"] == "code"
+            and not one["metadata"].get("jupyter", {}).get("source_hidden")
+            for one in following
+        )
+        return before.count("<p>") == 1 and bool(listing or is_open)
 
     def _code_cell(self, cell: Cell, number: int) -> str:
         if "next_step(" in _source(cell):

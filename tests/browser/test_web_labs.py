@@ -333,6 +333,8 @@ def test_work_that_is_in_no_file_brings_a_reminder_that_does_not_nag(context, si
     editor.fill("first = 1")
     assert not reminded(page, "10:00")
     assert reminded(page, "06:00")
+    reminder, article = (page.locator(one).bounding_box() for one in ("#backup", ".bd-article"))
+    assert reminder["y"] + reminder["height"] <= article["y"]
     assert lab.cell("reply").evaluate("cell => cell.editor.view.hasFocus")
     page.get_by_role("button", name="Not today").click()
     LabPage(page, site, FIRST_LAB)
@@ -352,7 +354,8 @@ def test_work_that_is_in_no_file_brings_a_reminder_that_does_not_nag(context, si
     [
         ("dsviz.draft course/04-quorum setup", {"source": "x = 1"}, True),
         (f"dsviz.draft labs/{FIRST_LAB}/{FIRST_LAB} removed", {"source": "x = 1"}, True),
-        ("dsviz.answers", {"04-quorum/E1": {"choice": "b"}}, True),
+        ("dsviz.answers", {f"04-quorum/E{n}": {"choice": "b"} for n in range(15)}, True),
+        ("dsviz.answers", {"on-call/checkouts/slow-disk": True}, False),
         ("dsviz.answers", {f"{FIRST_LAB}/lab/reply": True}, False),
         ("dsviz.backup", "not ours", False),
     ],

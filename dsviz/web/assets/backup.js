@@ -5,6 +5,7 @@ import { storedAnswers } from "./answers.js";
 import { store, storedDrafts } from "./drafts.js";
 
 const KEY = "dsviz.backup";
+const MANY_ANSWERS = 15; // about two lessons
 const MINUTE = 60_000;
 const [GRACE, QUIET_AFTER_EXPORT, QUIET_AFTER_REFUSAL] = [15 * MINUTE, 60 * MINUTE, 24 * 60 * MINUTE];
 
@@ -37,7 +38,9 @@ const update = (changes) => store(KEY, JSON.stringify({ ...state(), ...changes }
 
 function review() {
   const { exported, since, quietUntil } = state();
-  const isAtRisk = [...checksums(storedWork())].some(([name, sum]) => exported?.[name] !== sum);
+  const work = storedWork();
+  const unsaved = [...checksums(work)].filter(([name, sum]) => exported?.[name] !== sum);
+  const isAtRisk = unsaved.length >= MANY_ANSWERS || unsaved.some(([name]) => name in work.drafts);
   if (since && !isAtRisk) update({ since: null });
   // Firefox asks the reader about persistence, so it is not requested on every page.
   if (!since && isAtRisk && update({ since: Date.now() })) navigator.storage?.persist?.().catch(() => {});

@@ -51,7 +51,8 @@ export function showPath() {
   for (const link of document.querySelectorAll(".bd-docs-nav a")) link.classList.toggle("on-path", path.indexOf(stepAt(link)) >= 0);
   if (!here) return;
   const next = path.after(here);
-  for (const place of document.querySelectorAll(".path-next")) {
+  for (const [number, place] of document.querySelectorAll(".path-next").entries()) {
+    if (number) place.ariaLabel = "Your path, after the optional part"; // landmarks need distinct names
     const link = element("a", "next", "");
     lead(link, next, `Next: ${next.title}`);
     const change = element("a", "", "Change your path", { href: addressOf(catalog.steps.end) });
