@@ -14,7 +14,7 @@ from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-from dsviz.views import Entry, Log, with_label
+from dsviz.views import Table, with_label
 
 WIRE = 5.0  # ms from any node to any other
 HOUR = 3_600_000
@@ -22,10 +22,11 @@ REPLY = "Yes!"
 THREE_POSTS = ("Hi", "Lunch?", "Noon?")
 
 
-def feed_view(server: Any) -> Log:
-    """Return a server's posts in timestamp order, colored by the server that accepted them."""
-    cells = [Entry(f"{text} {time:,}", name) for time, name, text in sorted(server.data.values())]
-    return Log("Feeds", cells, legend="each post with its timestamp", groups=("a", "b"))
+def feed_view(server: Any) -> Table:
+    """Return a server's posts in timestamp order, one below the other as in a chat."""
+    posts = enumerate(sorted(server.data.values()), 1)
+    rows = {place: (text, f"{time:,}") for place, (time, _, text) in posts}
+    return Table("Feeds", rows, ("#", "post", "timestamp"))
 
 
 def _chat(name: str, server: Node, alice: Node, bob: Node, offsets: Sequence[float]) -> Scenario:
