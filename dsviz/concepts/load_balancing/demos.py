@@ -8,9 +8,11 @@ from dataclasses import replace
 from functools import partial
 from math import inf
 from random import Random
+from typing import Any
 
 from dsviz.concepts.load_balancing import cluster
-from dsviz.concepts.load_balancing.checks import CHECKS, _most_succeed
+from dsviz.concepts.load_balancing.checks import CHECKS, _most_succeed, failed, flow
+from dsviz.content._cast import Cast
 from dsviz.sim.faults import Crash, Fault, Restart, Slow
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
@@ -18,6 +20,7 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message
 
 Balancer = Callable[..., Node]
+_SHOP = Cast(__file__, "shop")
 
 
 class Server(cluster.Server):
@@ -52,10 +55,9 @@ def pool(
     return Scenario(name, members, until + drain, Network(latency), tuple(faults), checks)
 
 
-def _small(
-    name: str, balancer: Balancer, until: float, *faults: Fault, breaks_at: float = inf
-) -> Scenario:
-    return pool(name, balancer, until, faults, size=4, rate=28, latency=5, breaks_at=breaks_at)
+def _small(name: str, balancer: Balancer, until: float, *faults: Fault, **options: Any) -> Scenario:
+    made = pool(name, balancer, until, faults, size=4, rate=28, latency=5, **options)
+    return _SHOP(made)
 
 
 def healthy(balancer: Balancer) -> Scenario:
@@ -63,9 +65,9 @@ def healthy(balancer: Balancer) -> Scenario:
     return pool("ten healthy servers", balancer, 30_000)
 
 
-def four_healthy(balancer: Balancer) -> Scenario:
-    """Return two seconds of four healthy servers."""
-    return _small("four healthy servers", balancer, 2000)
+def four_healthy(balancer: Balancer, until: float = 2000) -> Scenario:
+    """Return `until` ms of four healthy servers."""
+    return _small("four healthy servers", balancer, until)
 
 
 def four_with_crash(balancer: Balancer) -> Scenario:
@@ -74,7 +76,7 @@ def four_with_crash(balancer: Balancer) -> Scenario:
 
 
 def slow_server(balancer: Balancer) -> Scenario:
-    """Return experiment 1: s1 is ten times slower from 20 s on, and every request finishes."""
+    """Return ten servers: s1 is ten times slower from 20 s on, and every request finishes."""
     return pool("one slow server", balancer, 120_000, [Slow("s1", 10, at=20_000)], drain=800_000)
 
 
@@ -84,7 +86,7 @@ def four_with_slow_server(balancer: Balancer) -> Scenario:
 
 
 def failing_server(balancer: Balancer, until: float = 40_000) -> Scenario:
-    """Return experiment 2: from 10 s on, s1 fails every request immediately."""
+    """Return ten servers: from 10 s on, s1 fails every request immediately."""
     return pool("one failing server", balancer, until, breaks_at=10_000)
 
 
@@ -99,7 +101,7 @@ def _down(servers: Sequence[str], since: float, until: float) -> list[Fault]:
 
 
 def outage(balancer: Balancer, server: type[Server] = Server, until: float = 105_000) -> Scenario:
-    """Return experiment 3: three of ten servers are down from 30 to 40 s."""
+    """Return ten servers, three of which are down from 30 to 40 s."""
     faults = _down(("s1", "s2", "s3"), 30_000, 40_000)
     return pool("three servers crash", balancer, until, faults, server=server)
 
@@ -109,7 +111,23 @@ def four_with_outage(
 ) -> Scenario:
     """Return four servers at 80% utilization, two of which are down from 1 to 5 s."""
     faults = _down(("s1", "s2"), 1000, 5000)
-    return pool("two servers crash", balancer, until, faults, size=4, rate=32, server=server)
+    return _SHOP(pool("two servers crash", balancer, until, faults, size=4, rate=32, server=server))
+
+
+def brief_outage(balancer: Balancer, server: type[Server] = Server) -> Scenario:
+    """Return 16 seconds of four servers, two of which are down from 4 to 8 s."""
+    faults = _down(("s1", "s2"), 4000, 8000)
+    return _small("a four-second outage", balancer, 16_000, *faults, server=server)
+
+
+def aftermath(balancer: Balancer, server: type[Server] = Server) -> str:
+    """Return a sentence about the last four seconds of `brief_outage`."""
+    run = brief_outage(balancer, server).run(seed=1)
+    _, attempts = flow(run, 4000)["tries"][-1]
+    return (
+        f"From 12 to 16 s, the servers get {attempts:.0f} attempts per second, "
+        f"and {failed(run, 12_000):.0f}% of requests fail."
+    )
 
 
 def retry_arrivals(

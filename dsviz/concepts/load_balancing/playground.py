@@ -11,6 +11,7 @@ from typing import Any
 from dsviz.check.mission import Look, Mission
 from dsviz.concepts.load_balancing import demos
 from dsviz.concepts.load_balancing.checks import failed, share
+from dsviz.content._cast import Cast
 from dsviz.content._wording import playground_text
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
@@ -54,7 +55,7 @@ class Setup:
         # The breaker comes first, so that it also counts the failures that are retried.
         bases = (self.breaker,) * breaker + (self.budgeted if budget else self.retrying,)
         balancer = type("Balancer", bases, {"choose": self.algorithms[choose].choose})
-        return demos.pool(
+        made = demos.pool(
             "playground",
             partial(balancer, max_retries=retries),
             15_000,
@@ -64,6 +65,7 @@ class Setup:
             breaks_at=inf if s1 == "is well" else 1000.0,
             server=self.shedding if shedding else demos.Server,
         )
+        return Cast(__file__, "shop")(made)
 
     def numbers(
         self,
@@ -79,7 +81,7 @@ class Setup:
         trace = self.scenario(requests_per_s, choose, s1, retries, budget, breaker, shedding).run(0)
         return [
             ("failed requests", f"{failed(trace, 2000):.1f}%"),
-            ("attempts that go to s1", f"{share(trace, 's1', 2000):.1f}%"),
+            ("attempts that go to server 1", f"{share(trace, 's1', 2000):.1f}%"),
         ]
 
 

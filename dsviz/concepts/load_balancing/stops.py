@@ -67,3 +67,17 @@ BUDGET = (
     _stop("budget.a-burst", 8500),
     _stop("budget.draining", 9990),
 )
+SHORTEST_QUEUE = (
+    _stop("shortest-queue.spread", _queues(400, s1=1, s2=2, s3=0, s4=1)),
+    _stop("shortest-queue.no-wait", _queues(1300, s1=0, s2=1, s3=0, s4=0)),
+)
+RETRY_STORM = (
+    _stop("retry-storm.outage", fault(Crash)),
+    _stop("retry-storm.overload", 7500, given=[shows("s3", queue=12)]),
+    _stop("retry-storm.restart", fault(Restart)),
+    _stop("retry-storm.storm", 16_000, given=[shows("s1", queue=101)]),
+)
+WITHIN_BUDGET = (
+    _stop("within-budget.outage", 7500, given=[fault(Crash)], unless=[shows("s3", queue=15)]),
+    _stop("within-budget.recovered", 16_000, unless=[shows("s3", queue=15)]),
+)

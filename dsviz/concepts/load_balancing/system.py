@@ -6,6 +6,7 @@ from dsviz.sim.node import Node
 
 
 class LoadBalancer(Node):
+    __label__ = "load balancer"
     servers = ()
     timeout = None  # how many ms to wait for a server; None waits forever
 
@@ -23,7 +24,7 @@ class LoadBalancer(Node):
     def forward(self, request, candidates, retries=0):
         self.count += 1
         server = self.choose(candidates)
-        self.in_flight[server] += 1
+        self.in_flight[server] += 1  # until it responds, or we give up waiting
         self.attempts[self.count] = server, request, retries
         self.send(server, "get", number=self.count, retry=retries > 0)
         if self.timeout:
@@ -54,12 +55,7 @@ class LoadBalancer(Node):
 
 class RoundRobin(LoadBalancer):
     def choose(self, servers):
-        return servers[self.count % len(servers)]
-
-
-class RandomChoice(LoadBalancer):
-    def choose(self, servers):
-        return self.random.choice(servers)
+        return servers[self.count % len(servers)]  # count goes up by one with each request
 
 
 class LeastConnections(LoadBalancer):
@@ -68,9 +64,15 @@ class LeastConnections(LoadBalancer):
         return min(shuffled, key=self.in_flight.get)
 
 
+class RandomChoice(LoadBalancer):
+    def choose(self, servers):
+        return self.random.choice(servers)
+
+
 class TwoChoices(LoadBalancer):
     def choose(self, servers):
-        return min(self.random.sample(servers, 2), key=self.in_flight.get)
+        pair = self.random.sample(servers, min(2, len(servers)))
+        return min(pair, key=self.in_flight.get)
 
 
 class Retrying(TwoChoices):

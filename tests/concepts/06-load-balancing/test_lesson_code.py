@@ -12,9 +12,10 @@ from dsviz.widgets.guide import Guide
 
 @pytest.fixture(scope="module")
 def code():
-    idea = ("idea-code", "idea-algorithms-code", "idea-health-code")
-    fixes = ("e2-fix", "e2-compare-run", "e3-code", "e3-fix", "e3-backoff-code")
-    return lesson_code("06-load-balancing", *idea, *fixes)
+    idea = ("idea-code", "idea-watch", "idea-least", "idea-algorithms-code", "idea-p99")
+    fixes = ("e2-fix", "e3-code", "e3-waiting", "e3-fix", "e3-shedding")
+    deeper = ("idea-health-code", "e2-compare-run", "e3-backoff-code")
+    return lesson_code("06-load-balancing", *idea, *fixes, *deeper)
 
 
 def queues(scenario, narration):
@@ -42,7 +43,9 @@ def test_round_robin_queues_requests_while_servers_are_idle(code):
 
 
 def test_the_p99_of_each_algorithm_with_healthy_servers(code):
-    found = [round(laws.percentile(took, 0.99), -1) for took in code.healthy.values()]
+    assert list(code.p99.values()) == [980, 1510, 810, 720]
+    ten = (checks.took(demos.healthy(lb).run(1)) for lb in code.algorithms.values())
+    found = [round(laws.percentile(took, 0.99), -1) for took in ten]
     assert found == [760, 1020, 610, 470]
 
 
@@ -92,14 +95,23 @@ def test_jitter_lowers_the_peak_but_not_the_total(code):
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_only_a_budget_or_load_shedding_ends_the_storm(code, seed):
-    for name, (balancer, server) in {**code.fixes, "none": (code.Retrying, demos.Server)}.items():
+    for name, balancer, server in (
+        ("none", code.Retrying, demos.Server),
+        ("backoff with jitter", code.BackingOff, demos.Server),
+        ("retry budget", code.Budgeted, demos.Server),
+        ("load shedding", code.Retrying, code.SheddingServer),
+    ):
+        shop = demos.brief_outage(balancer, server).run(seed)
         flow = checks.flow(demos.outage(balancer, server, 70_000).run(seed), 10_000)
         attempts, successes = flow["tries"][6][1], flow["answered"][6][1]
         if name in ("retry budget", "load shedding"):
             assert successes > 55
+            assert checks.failed(shop, 12_000) < 10
+            assert checks.flow(shop, 4000)["answered"][-1][1] > 24
         else:
             assert successes == 0
             assert attempts > 200
+            assert checks.failed(shop, 12_000) == 100
 
 
 def test_the_queues_in_the_small_storm(code):
@@ -110,6 +122,37 @@ def test_the_queues_in_the_small_storm(code):
     outage, recovered, burst, later = map(sum, budgeted)
     assert recovered <= 1 < outage < 10
     assert later < burst
+
+
+def test_least_connections_shortens_the_same_queues(code):
+    found = queues(demos.four_healthy(code.LeastConnections), stops.SHORTEST_QUEUE)
+    assert found == [[1, 2, 0, 1], [0, 1, 0, 0]]
+
+
+def test_the_shops_black_hole(code):
+    balancers = (code.LeastConnections, code.RoundRobin, code.CircuitBreaker)
+    runs = [demos.four_with_failing_server(lb).run(1) for lb in balancers]
+    assert [round(checks.failed(run, 500, 3300)) for run in runs] == [43, 24, 12]
+
+
+def test_the_shops_retry_storm(code):
+    for balancer in (code.Retrying, code.BackingOff):
+        flow = checks.flow(demos.brief_outage(balancer).run(1), 4000)
+        assert flow["tries"][-1][1] == pytest.approx(112, abs=10)
+        assert flow["answered"][-1][1] == 0
+    _, overload, restart, end = queues(demos.brief_outage(code.Retrying), stops.RETRY_STORM)
+    assert min(overload[2:]) > 10
+    assert min(restart) > 5
+    assert min(end) > 100
+    outage, recovered = queues(demos.brief_outage(code.Budgeted), stops.WITHIN_BUDGET)
+    assert max(outage + recovered) <= 6
+
+
+def test_breakers_do_not_end_the_storm(code):
+    class Both(code.CircuitBreaker, code.Retrying):
+        choose = code.TwoChoices.choose
+
+    assert checks.failed(demos.brief_outage(Both).run(1), 12_000) == 100
 
 
 def test_the_latency_of_two_choices():
