@@ -11,6 +11,10 @@ from dsviz.trace._history import Operation
 _TEXT = feedback_text(__file__)
 
 
+def _name(trace: Trace, node: str) -> str:
+    return str(trace._cast.get(node, {}).get("name", node))
+
+
 def verdict_on_lost(trace: Trace, gone: list[Operation]) -> Verdict:
     """Return the verdict on a run that lost these acknowledged writes."""
     name = "acked writes survive"
@@ -36,8 +40,8 @@ def one_leader_acks(trace: Trace) -> Verdict:
     for time, seq, _, client, src, _, sent, _ in acks:
         since, leader = max(one for one in began if one[0] <= sent)
         if leader != src:
-            text = f"{src} acknowledged a write from {client} at {sent:,.0f} ms"
-            text += f", although {leader} had been the leader since {since:,.0f} ms."
-            tag = "acked writes after it was replaced"
+            text = f"{_name(trace, src)} acknowledged a write from {client} at {sent:,.0f} ms"
+            text += f", although {_name(trace, leader)} had been the leader since {since:,.0f} ms."
+            tag = "ack from a replaced leader"
             return Verdict(name, "violated", text, time, (seq,), tag=tag)
     return Verdict(name, "ok", _TEXT["no-ack-by-old-leader"])

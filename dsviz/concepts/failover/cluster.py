@@ -1,13 +1,14 @@
-"""The clients of lesson 03: those of the database, and those of the lock service."""
+"""The clients of lesson 03, and the plumbing of its shared storage."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
+from dsviz.concepts.failover import pictures
 from dsviz.sim.node import Node
 from dsviz.sim.open_loop import OpenLoop
 from dsviz.trace import Message
-from dsviz.views import Status
+from dsviz.views import Status, View
 
 
 class App(OpenLoop):
@@ -65,3 +66,16 @@ class LockClient(Node):
 
     def data_views(self) -> Status:
         return Status("worker", lease_until=self.lease_until)
+
+
+class BaseStorage(Node):
+    """Keeps and shows the writes that a subclass accepts."""
+
+    writes: tuple[tuple[str, int], ...] = ()
+
+    def store(self, msg: Message) -> None:
+        """Keep a write's token and its content, or its sender if it has no content."""
+        self.writes = (*self.writes, (getattr(msg, "content", msg.src), msg.token))
+
+    def data_views(self) -> list[View]:
+        return pictures.storage(self.writes)

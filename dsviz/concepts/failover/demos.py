@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from copy import copy
 from dataclasses import replace
 from itertools import pairwise
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.failover import checks
 from dsviz.concepts.failover.cluster import App
+from dsviz.content._cast import Cast
 from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Cut, Fault, Loss, Partition, Pause
 from dsviz.sim.network import Network
@@ -61,21 +63,48 @@ def _pair(
     return Scenario(name, nodes, until + 160, Network(HOP), faults, judges)
 
 
+def _named(scenario: Scenario, table: str = "shop") -> Scenario:
+    """Return the scenario with display names, which the monitor's data view needs too."""
+    named, monitor = Cast(__file__, table)(scenario), copy(scenario.nodes["monitor"])
+    vars(monitor)["_names"] = {id: member["name"] for id, member in named._cast.items()}
+    return replace(named, nodes={**named.nodes, "monitor": monitor})
+
+
+def healthy(database: Node, monitor: Node) -> Scenario:
+    """Return a run without faults, for the reader to break."""
+    return _named(_pair("Break it yourself", database, monitor, 600))
+
+
+def freeze(database: Node, monitor: Node, storage: Node) -> Scenario:
+    """Return a leader that is paused between checking its lease and writing to the storage."""
+    nodes = {
+        "c1": App(operations=(Op("write", "t", "x1", "a", 85),)),
+        "c2": App(operations=(Op("write", "t", "y1", "a", 400),)),
+        "a": database,
+        "b": database,
+        "monitor": monitor,
+        "storage": storage,
+    }
+    faults, judges = (Pause("a", at=102, duration=400),), (tokens_never_decrease,)
+    scenario = Scenario("The leader freezes", nodes, 600, Network(HOP), faults, judges)
+    return _named(scenario, "packing")
+
+
 def crash(database: Node, monitor: Node) -> Scenario:
     """Return a leader that crashes just after it has replicated all its writes."""
-    return _pair("The leader crashes", database, monitor, 600, Crash("a", at=230))
+    return _named(_pair("The leader crashes", database, monitor, 600, Crash("a", at=230)))
 
 
 def partition(database: Node, monitor: Node) -> Scenario:
     """Return a leader that is cut off for half a second, together with client c1."""
     fault = Partition(("a", "c1"), ("b", "c2", "monitor"), at=230, duration=460)
-    return _pair("The leader is cut off", database, monitor, 700, fault)
+    return _named(_pair("The leader is cut off", database, monitor, 700, fault))
 
 
 def lost_heartbeats(database: Node, monitor: Node) -> Scenario:
     """Return a healthy leader that loses two heartbeats in a row."""
     fault = Cut("a", "monitor", at=230, duration=100)
-    return _pair("Two lost heartbeats", database, monitor, 500, fault)
+    return _named(_pair("Two lost heartbeats", database, monitor, 500, fault))
 
 
 def tokens_never_decrease(trace: Trace) -> Verdict:
@@ -85,16 +114,17 @@ def tokens_never_decrease(trace: Trace) -> Verdict:
     for number, reply in enumerate(trace.select("deliver", kind="written"), 1):
         write = writes[reply.data.re]
         if write.data.token < highest:
-            text = f"The storage accepted a write from {write.data.src}, whose lease had expired."
+            writer = checks._name(trace, write.data.src)
+            text = f"The storage accepted a write from {writer}, whose lease had expired."
             cell = (("storage", number),)
-            tag = f"accepted {write.data.src}'s write after its lease expired"
+            tag = f"accepted {writer}'s write after its lease expired"
             return Verdict(name, "violated", text, write.time, (write.seq,), entries=cell, tag=tag)
         highest = write.data.token
     return Verdict(name, "ok", _TEXT["storage-accepted-writes"])
 
 
 def last_writer(trace: Trace) -> str:
-    """Return the worker whose write the storage accepted last."""
+    """Return the node whose write the storage accepted last."""
     return str(trace.select("deliver", kind="written")[-1].node)
 
 
@@ -102,7 +132,8 @@ def shared_storage(lock: Node, worker: type[Node], storage: Node) -> Scenario:
     """Return two workers, of which h1 is paused between checking its lease and writing."""
     nodes = {"lock": lock, "storage": storage, "h1": worker(), "h2": worker(start=30.0)}
     faults = (Pause("h1", at=46, duration=300),)
-    return Scenario("A paused worker", nodes, 400, Network("lan"), faults, (tokens_never_decrease,))
+    run = Scenario("A paused worker", nodes, 400, Network("lan"), faults, (tokens_never_decrease,))
+    return Cast(__file__, "lock")(run)
 
 
 def long_partition(database: Node, monitor: Node) -> Scenario:

@@ -10,7 +10,8 @@ from dsviz.views import Entry, Log, Status, Table, View
 
 def database(node: Any) -> list[View]:
     """Return the views of a database whose log holds pairs (epoch, value)."""
-    log = Log("Logs", node.log, lambda entry: Entry(entry[1], entry[0]), legend="color: epoch")
+    orders = node.orders if hasattr(node, "orders") else node.log  # as in earlier notebooks
+    log = Log("Logs", orders, lambda entry: Entry(entry[1], entry[0]), legend="color: epoch")
     if node.state != "leader":
         return [log, Status("database")]
     return [log, Status("database", "leader", lease_until=getattr(node, "lease_until", None))]
@@ -18,12 +19,13 @@ def database(node: Any) -> list[View]:
 
 def monitor(node: Any) -> list[View]:
     """Return the views of a monitor: its decision, and a ring for its timeout."""
-    table = Table("Decision", {node.leader: Entry(f"epoch {node.epoch}")}, ("leader", "since"))
+    leader = getattr(node, "_names", {}).get(node.leader, node.leader)
+    table = Table("Decision", {leader: Entry(f"epoch {node.epoch}")}, ("leader", "since"))
     return [table, Status("monitor", timers=("timeout",))]
 
 
 def storage(writes: Sequence[tuple[str, int]]) -> list[View]:
-    """Return the views of a storage that accepted these pairs (worker, token)."""
+    """Return the views of a storage that accepted these pairs (content, token)."""
     log = Log("Accepted writes", writes, lambda one: Entry(f"{one[0]}, token {one[1]}", one[0]))
     return [log, Status("storage")]
 

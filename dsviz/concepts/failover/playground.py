@@ -36,7 +36,7 @@ class Setup:
     def scenario(self, timeout_ms: float, beat_ms: float, database: str) -> Scenario:
         """Return a run to watch, which leaves time for a failover after the last write."""
         scenario = demos._pair("Playground", *self._nodes(timeout_ms, beat_ms, database), 1300)
-        return replace(scenario, duration=2000)
+        return replace(demos._named(scenario), duration=2000)
 
     def numbers(self, timeout_ms: float, beat_ms: float, database: str) -> list[tuple[str, str]]:
         """Return measurements of a crash, a partition and a lossy network."""

@@ -20,7 +20,7 @@ from dsviz.sim.faults import Crash, Pause
 
 _stop = Narration(__file__)
 
-_B_IS_NAMED = holds("monitor", "b")
+_B_IS_NAMED = holds("monitor", "epoch 2")
 _B_LEADS = shows("b", state="leader")
 _A_STEPS_DOWN = shows("a", state="standby")
 _A_ACKS_X3 = answered("c1", value="x3")
@@ -61,6 +61,17 @@ LEASE = (
         unless=[sent("ok", src="a")],
     ),
     _stop("lease.still-a-loss", loses("a", "x3"), given=[_A_ACKS_X3]),
+)
+NOT_COPIED = (_stop("not-copied.acked", answered("c1", value="x2"), unless=[holds("b", "x2")]),)
+OLD_LIST = (
+    _stop("old-list.frozen", fault(Pause)),
+    _stop("old-list.new-list", arrives("written", dst="b")),
+    _stop("old-list.awake", in_flight("write", src="a"), given=[_B_LEADS]),
+    _stop("old-list.overwritten", arrives("written", dst="a"), given=[_B_LEADS]),
+)
+OLD_TOKEN = (
+    _stop("old-token.token-2", arrives("written", dst="b")),
+    _stop("old-token.refused", in_flight("fenced", dst="a")),
 )
 PAUSE = (
     _stop("pause.check", shows("h1", doing="trusts its lease")),

@@ -14,7 +14,7 @@ class Monitor(Node):
 
     def on_heartbeat(self, msg):
         if msg.src == self.leader:
-            self.set_timer("timeout", self.timeout)
+            self.set_timer("timeout", self.timeout)  # start the 200 ms again
         self.reply(msg, "heard", leader=self.leader, epoch=self.epoch, sent=msg.sent)
 
     def on_timer_timeout(self):  # step 1: detect
@@ -32,7 +32,7 @@ class Database(Node):
     interval = 50  # ms between heartbeats
 
     def on_start(self):
-        self.log = self.disk.read("log", default=[])
+        self.orders = self.disk.read("log", default=[])
         self.is_leader, self.epoch = False, 0
         self.on_timer_tick()
 
@@ -43,7 +43,7 @@ class Database(Node):
     def on_timer_tick(self):
         self.send("monitor", "heartbeat", sent=self.now)
         if self.is_leader:  # self.peers is the other database
-            self.broadcast(self.peers, "replicate", epoch=self.epoch, log=self.log)
+            self.broadcast(self.peers, "replicate", epoch=self.epoch, log=self.orders)
         self.set_timer("tick", self.interval)
 
     def on_heard(self, msg):
@@ -53,21 +53,21 @@ class Database(Node):
                 self.broadcast(("c1", "c2"), "leader")  # step 3: redirect
 
     def on_write(self, msg):
-        if self.state == "leader":
-            self.save([*self.log, (self.epoch, msg.value)])
-            self.acknowledge(msg)
+        if self.state == "leader":  # so far, the same as self.is_leader
+            self.save([*self.orders, (self.epoch, msg.value)])
+            self.acknowledge(msg)  # replies "ok"
         else:
             self.reply(msg, "fail")
 
     def acknowledge(self, msg):
-        self.reply(msg, "ok")  # asynchronous replication: do not wait for the standby
+        self.reply(msg, "ok")  # without waiting for the standby
 
     def on_replicate(self, msg):
         if msg.epoch == self.epoch:  # ignore a former leader
             self.save(list(msg.log))
 
     def save(self, log):
-        self.log = log
+        self.orders = log
         self.disk.write("log", log)
         self.disk.sync()
 
@@ -81,7 +81,7 @@ class LeasedDatabase(Database):
     def on_heard(self, msg):
         super().on_heard(msg)
         if msg.leader == self.name:
-            self.lease_until = msg.sent + self.lease
+            self.lease_until = msg.sent + self.lease  # msg.sent: when we sent the heartbeat
 
     @property
     def state(self):
@@ -93,19 +93,51 @@ class LeasedDatabase(Database):
 class SynchronousDatabase(LeasedDatabase):
     waiting = ()
 
-    def acknowledge(self, msg):
+    def acknowledge(self, msg):  # the leader holds back its "ok"
         self.waiting = (*self.waiting, msg)
 
-    def on_replicate(self, msg):
+    def on_replicate(self, msg):  # the standby saves the log, and confirms it
         super().on_replicate(msg)
         if msg.epoch == self.epoch:
-            self.reply(msg, "replicated", values=[value for _, value in self.log])
+            self.reply(msg, "replicated", values=[value for _, value in self.orders])
 
-    def on_replicated(self, msg):
+    def on_replicated(self, msg):  # the leader acknowledges what the standby has
         for write in self.waiting:
             if write.value in msg.values and self.state == "leader":
                 self.reply(write, "ok")
         self.waiting = tuple(write for write in self.waiting if write.value not in msg.values)
+
+
+class PackingDatabase(LeasedDatabase):
+    def on_write(self, msg):
+        super().on_write(msg)
+        if self.state == "leader":  # check the lease
+            self.set_timer("send_list", 10)  # stands for the time between two lines of a program
+
+    def on_timer_send_list(self):
+        packing_list = " and ".join(order for _, order in self.orders)
+        self.send("storage", "write", content=packing_list, token=self.epoch)
+
+    def on_written(self, msg):
+        pass  # ignore the storage's reply
+
+    on_fenced = on_written
+
+
+class Storage(cluster.BaseStorage):
+    def on_write(self, msg):
+        self.store(msg)  # keeps the content, labeled with the token
+        self.reply(msg, "written")
+
+
+class FencedStorage(Storage):
+    def on_write(self, msg):
+        if msg.token < self.disk.read("highest token", default=0):
+            self.reply(msg, "fenced")
+        else:
+            self.disk.write("highest token", msg.token)  # it must survive a restart
+            self.disk.sync()
+            super().on_write(msg)
 
 
 class LockService(Node):
@@ -140,24 +172,3 @@ class Worker(cluster.LockClient):  # the base class sends "acquire" until it has
 
     def on_timer_write(self):
         self.send("storage", "write", token=self.token)
-
-
-class Storage(Node):
-    writes = ()
-
-    def on_write(self, msg):
-        self.writes = (*self.writes, (msg.src, msg.token))
-        self.reply(msg, "written")
-
-    def data_views(self):
-        return pictures.storage(self.writes)
-
-
-class FencedStorage(Storage):
-    def on_write(self, msg):
-        if msg.token < self.disk.read("highest token", default=0):
-            self.reply(msg, "fenced")
-        else:
-            self.disk.write("highest token", msg.token)  # it must survive a restart
-            self.disk.sync()
-            super().on_write(msg)

@@ -12,7 +12,8 @@ from dsviz.draw.data import sections_at
 
 @pytest.fixture(scope="module")
 def code():
-    return lesson_code("03-failover", "idea-code", "e1-fix", "e1-sync-fix", "e2-code", "e2-fix")
+    cells = "idea-code", "e1-fix", "e1-sync-fix", "e2-list", "e2-fenced", "e2-code"
+    return lesson_code("03-failover", *cells)
 
 
 def lost(scenario):
@@ -33,6 +34,48 @@ def test_a_lease_ends_the_split_brain_and_synchronous_replication_the_loss(code)
     assert [lost(one) for one in scenarios] == [["x3", "x4", "x5", "x6", "x7"], ["x3"], []]
     assert [one.judge(one.run(1))[1].status for one in scenarios] == ["violated", "ok", "ok"]
     assert (350, "lease expired") in scenarios[1].run(1).shown("a", "state")
+
+
+def test_each_app_sends_five_orders_during_the_partition(code):
+    scenario = demos.partition(code.Database(), code.Monitor())
+    [cut] = scenario.faults
+    for app in ("c1", "c2"):
+        assert sum(0 < op.at - cut.at < cut.duration for op in scenario.nodes[app].operations) == 5
+    assert run_cell("03-failover", "e1-reveal").outcomes == {"03-failover/E4": 5}
+
+
+def test_both_countdowns_start_from_the_same_heartbeat(code):
+    class Shown(code.Monitor):
+        shows = ("epoch",)
+
+    trace = demos.partition(code.LeasedDatabase(), Shown()).run(1)
+    beats = trace.select("deliver", kind="heartbeat", until=410)
+    assert [(e.data.sent, e.time) for e in beats if e.data.src == "a"][-1] == (200, 210)
+    assert trace.shown("monitor", "epoch")[1] == (410, 2)
+    assert 300 + code.LeasedDatabase.lease == 450
+
+
+def test_a_crash_just_after_the_acknowledgment_loses_x2(code):
+    scenario = demos.healthy(code.LeasedDatabase(), code.Monitor())
+    [acked] = [op.return_ms for op in scenario.run(1).history() if op.value == "x2"]
+    assert lost(scenario) == []
+    assert lost(replace(scenario, faults=(Crash("a", at=acked),))) == ["x2"]
+
+
+def test_a_frozen_leader_overwrites_the_list_unless_it_is_fenced(code):
+    plain, fenced = (
+        demos.freeze(code.PackingDatabase(), code.Monitor(), kind()).run(1)
+        for kind in (code.Storage, code.FencedStorage)
+    )
+    assert [demos.last_writer(one) for one in (plain, fenced)] == ["a", "b"]
+    assert [demos.tokens_never_decrease(one).status for one in (plain, fenced)] == [
+        "violated",
+        "ok",
+    ]
+    lists = plain.select("deliver", "storage", "write")
+    assert [(e.data.content, e.data.token) for e in lists] == [("x1 and y1", 2), ("x1", 1)]
+    assert plain.select("deliver", "a", "write")[0].time == 95
+    assert (plain.faults[0].duration, lists[-1].time - demos.HOP) == (400, 502)
 
 
 def test_only_the_fenced_storage_refuses_the_late_write(code):
