@@ -37,6 +37,8 @@ class Prober(Client):
 class Fallback(Node):
     """Keeps the newest write for a replica that is out of reach, until that replica has it."""
 
+    __label__ = "fallback"
+
     role = "fallback node"
     handoff_every = 150.0  # ms
 

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from functools import wraps
 from typing import Any
 
 from dsviz.check.invariants import fresh_reads
 from dsviz.check.linearizability import linearizable
+from dsviz.check.verdict import Verdict
 from dsviz.concepts.quorum.cluster import Fallback as Fallback
 from dsviz.concepts.quorum.cluster import Prober
+from dsviz.content._cast import Cast
 from dsviz.errors import DsvizError, listed
 from dsviz.sim.faults import Crash, Cut, Fault, Partition
 from dsviz.sim.latency import WARS, Latency
@@ -22,6 +26,28 @@ from dsviz.views import with_label
 
 REPLICAS = ("r1", "r2", "r3")
 HOP = 10.0  # ms
+
+_TEAM, _TRIALS = Cast(__file__, "team"), Cast(__file__, "trials")
+_SIDES = Cast(__file__, "sides")
+
+
+def _with_names(text: str, trace: Trace) -> str:
+    """Name the clients, whose ids the player does not replace because they have no digit."""
+    names = {id: member["name"] for id, member in trace._cast.items()}
+    return re.sub(r"\b[A-D]\b", lambda id: names.get(id[0], id[0]), text)
+
+
+def _shown_as(label: str, check: Callable[[Trace], Verdict]) -> Callable[[Trace], Verdict]:
+    @wraps(check)
+    def judge(trace: Trace) -> Verdict:
+        verdict = check(trace)
+        return replace(verdict, label=label, sentence=_with_names(verdict.sentence, trace))
+
+    return judge
+
+
+_one_copy = _shown_as("behaves like a single copy", linearizable)
+_fresh = _shown_as("reads see acknowledged writes", fresh_reads)
 
 
 def _writer(*times: float, timeout: float = 200.0) -> Client:
@@ -47,7 +73,7 @@ class Store:
         clients = {"C": _writer(0, 200), "D": _reader(270)}
         nodes = self._nodes(clients, coordinator)
         network = Network(HOP, by_link=links)
-        return Scenario("A write and a read", nodes, 440, network, checks=(fresh_reads,))
+        return _TEAM(Scenario("A write and a read", nodes, 440, network, checks=(_fresh,)))
 
     def partial_write(self, coordinator: Node) -> Scenario:
         """Return a write that reaches r1 alone. A then reads from r1 and r2, B from r2 and r3."""
@@ -59,8 +85,8 @@ class Store:
             Cut("k2", "r3", at=190, duration=80),
             Cut("k2", "r1", at=290, duration=80),
         )
-        nodes, checks = self._nodes(clients, coordinator), (linearizable, fresh_reads)
-        return Scenario("A partial write", nodes, 400, Network(HOP), faults, checks)
+        nodes, checks = self._nodes(clients, coordinator), (_one_copy, _fresh)
+        return _TEAM(Scenario("A partial write", nodes, 400, Network(HOP), faults, checks))
 
     def racing_reads(self, coordinator: Node) -> Scenario:
         """Return the partial write on random latencies, which decide who answers each read."""
@@ -78,12 +104,12 @@ class Store:
 
     def _probed(self, coordinator: Any, client: Prober, latencies: str, ms: float) -> Scenario:
         # As in the PBS paper, the client sits beside k1, and the latencies include the disk.
-        nodes = {"A": client, "k1": coordinator}
-        nodes |= dict.fromkeys(coordinator.replicas, self.replica())
+        nodes = {"A": client, "k1": with_label("coordinator", coordinator)}
+        nodes |= dict.fromkeys(coordinator.replicas, with_label("replica", self.replica()))
         nodes |= dict.fromkeys(getattr(coordinator, "fallbacks", ()), Fallback())
         name = f"N={len(coordinator.replicas)} R={coordinator.R} W={coordinator.W} · {latencies}"
         network = Network(0.0, by_kind=wars(latencies))
-        return Scenario(name, nodes, ms, network, checks=(fresh_reads,), sync_ms=0.0)
+        return _TRIALS(Scenario(name, nodes, ms, network, checks=(_fresh,), sync_ms=0.0))
 
     def _busy(self, coordinator: Node, checks: tuple[Any, ...]) -> Scenario:
         reader = _reader(*range(10, 250, 10), timeout=60.0)
@@ -97,7 +123,7 @@ class Store:
         nodes = self._nodes(clients, coordinator) | {"h1": Fallback(), "h2": Fallback()}
         sides = ("C", "k1", "r3", "h1", "h2"), ("D", "k2", "r1", "r2")
         faults = (Partition(*sides, at=80, duration=280),)
-        return Scenario("A network partition", nodes, 560, Network(HOP), faults, (fresh_reads,))
+        return _SIDES(Scenario("A network partition", nodes, 560, Network(HOP), faults, (_fresh,)))
 
     def long_partition(self, coordinator: Node) -> Scenario:
         """Return nine seconds of writes and reads, during six of which k1 reaches only r3."""
@@ -111,12 +137,18 @@ class Store:
             Partition(("r1", "r2"), (*others, "k2"), at=1000, duration=1000),
             Partition(("r1", "r2", "k2"), others, at=2000, duration=5000),
         )
-        checks = (fresh_reads,)
-        return Scenario("A long partition", nodes, 9000, Network(5.0), faults, checks, sync_ms=0.5)
+        checks = (_fresh,)
+        return _SIDES(
+            Scenario("A long partition", nodes, 9000, Network(5.0), faults, checks, sync_ms=0.5)
+        )
 
     def _nodes(self, clients: Mapping[str, Node], coordinator: Node) -> dict[str, Node]:
-        coordinators = dict.fromkeys(("k1", "k2"), coordinator)
-        return {**clients, **coordinators, **dict.fromkeys(REPLICAS, self.replica())}
+        coordinators = dict.fromkeys(("k1", "k2"), with_label("coordinator", coordinator))
+        return {
+            **clients,
+            **coordinators,
+            **dict.fromkeys(REPLICAS, with_label("replica", self.replica())),
+        }
 
 
 def wars(preset: str) -> dict[str, Latency]:
@@ -128,8 +160,9 @@ def wars(preset: str) -> dict[str, Latency]:
 
 
 def told(trace: Trace) -> str:
-    """Return what each reader was told: ``A: v1, B: v1``."""
-    return ", ".join(f"{op.process}: {op.result}" for op in trace.history() if op.f == "read")
+    """Return what each reader was told: ``A: v1, B: v1``. A run with views has display names."""
+    reads = (op for op in trace.history() if op.f == "read")
+    return _with_names(", ".join(f"{op.process}: {op.result}" for op in reads), trace)
 
 
 def versions_behind(history: History) -> list[int]:

@@ -24,16 +24,18 @@ def quorums(coordinator: Any, operations: Iterable[Any]) -> list[View]:
     for (client, kind), op in {(op.request.src, op.request.kind): op for op in operations}.items():
         is_read = kind == "read"
         if is_read:
-            shown.append(_replies(f"{client} read", op.read_set, coordinator.R))
+            shown.append(_replies(client, op.read_set, coordinator.R, "Read set"))
         if op.write_set or not is_read:
-            row = f"{client} repair" if is_read else f"{client} write"
-            shown.append(_replies(row, dict.fromkeys(op.write_set, op.version), coordinator.W))
+            stored = dict.fromkeys(op.write_set, op.version)
+            shown.append(_replies(client, stored, coordinator.W, "Write set"))
     return shown
 
 
-def _replies(row: str, versions: Mapping[str, int], needed: int) -> Log:
+def _replies(
+    row: str, versions: Mapping[str, int], needed: int, title: str = "Write and read sets"
+) -> Log:
     held = {name: version_cell(version) for name, version in versions.items()}
     cells = [Entry(f"{name}: {cell.text}", cell.group) for name, cell in held.items()]
     missing = [Entry("?")] * (needed - len(cells))
     legend = "dashed: still waiting"
-    return Log("Write and read sets", cells + missing, solid=len(cells), legend=legend, row=row)
+    return Log(title, cells + missing, solid=len(cells), legend=legend, row=row)

@@ -39,7 +39,7 @@ class Coordinator(Node):
     R, W = 2, 2
 
     def on_start(self):
-        self.operations = {}  # by the id of the client's request
+        self.operations = {}  # by request id, so that a late reply counts for no other request
 
     def on_write(self, msg):
         version = self.disk.read("counter", default=0) + 1
@@ -51,7 +51,7 @@ class Coordinator(Node):
     def store(self, op):
         self.broadcast(self.replicas, "store", op=op.request.id, version=op.version, value=op.value)
 
-    def on_stored(self, msg):
+    def on_stored(self, msg):  # a replica has stored the write
         op = self.operations.get(msg.op)
         if op and len(op.write_set) < self.W and msg.src not in op.write_set:
             op.write_set.append(msg.src)
@@ -62,7 +62,7 @@ class Coordinator(Node):
         self.operations[msg.id] = Operation(msg)
         self.broadcast(self.replicas, "fetch", op=msg.id)
 
-    def on_value(self, msg):
+    def on_value(self, msg):  # a replica has replied to the read
         op = self.operations.get(msg.op)
         if op and len(op.read_set) < self.R:
             op.read_set[msg.src] = msg.version

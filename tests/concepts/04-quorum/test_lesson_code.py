@@ -1,9 +1,10 @@
 """What lesson 04 says about the classes that it defines."""
 
 import pytest
-from lesson_code_support import EditTests, lesson_code, solved
+from lesson_code_support import EditTests, cells_of, lesson_code, solved
 
 from dsviz import sweep
+from dsviz.answers._options import same_option
 from dsviz.check.measures import latencies, stale_between, stale_reads
 from dsviz.concepts.quorum import demos
 from dsviz.draw.data import sections_at
@@ -18,8 +19,27 @@ def shown(scenario, at):
     """Return the last cell of each replica's row, and all the cells of each set."""
     sections = {one["title"]: one for one in sections_at(scenario.run(1, views=True).views, at)}
     held = [row["cells"][-1][0] for row in sections["Replicas"]["rows"]]
-    rows = sections["Write and read sets"]["rows"]
-    return held, {row["label"]: [cell[0] for cell in row["cells"]] for row in rows}
+    titles = {"write": "Write set", "read": "Read set"}
+    return held, {
+        f"{row['label']} {kind}": [cell[0] for cell in row["cells"]]
+        for kind, title in titles.items()
+        for row in sections[title]["rows"]
+    }
+
+
+def test_no_read_is_stale_exactly_where_the_sets_overlap(code, capsys):
+    exec(cells_of("04-quorum")["idea-settings"], dict(vars(code)))
+    rows = [line.split()[3:] for line in capsys.readouterr().out.splitlines()[2:]]
+    safe = [(w, r) for w in (1, 2, 3) for r in (1, 2, 3) if rows[w - 1][r - 1] == "0"]
+    assert safe == [(1, 3), (2, 2), (2, 3), (3, 1), (3, 2), (3, 3)]
+
+
+def test_a_read_that_goes_back_in_time_misses_no_acknowledged_write(code):
+    trace = code.cluster.partial_write(code.Coordinator()).run(1, views=True)
+    assert demos.told(trace) == "Ann: v2, Bob: v1"
+    assert not list(stale_reads(trace.history()))
+    # A released notebook offers today's choices, but reveals the outcome with ids.
+    assert same_option("04-quorum/E2", "Ann: v2, Bob: v1", "A: v2, B: v1")
 
 
 def test_the_sets_overlap_in_r2(code):
