@@ -16,7 +16,8 @@ GRACE_MS = 100  # how long after a commit the cache may still serve the old valu
 
 def fresh(trace: Trace) -> Verdict:
     """Check that reads are fresh. No client wrote the first price, so the player needs the tag."""
-    return replace(fresh_reads(trace), tag="stale")
+    verdict = fresh_reads(trace)
+    return replace(verdict, sentence=verdict.sentence.replace("ann read", "Ann read"), tag="stale")
 
 
 def invalidated(trace: Trace) -> Verdict:

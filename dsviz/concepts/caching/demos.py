@@ -8,6 +8,7 @@ from dataclasses import replace
 from random import Random
 
 from dsviz.concepts.caching.checks import fresh, invalidated
+from dsviz.content._cast import Cast
 from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
@@ -17,6 +18,7 @@ from dsviz.views import Queue, Table, with_label
 
 WIRE = 5.0  # ms from any node to any other
 APPS = ("app1", "app2")
+_CAST = Cast(__file__, "shop")
 
 
 def cache_view(node: Node) -> Table:
@@ -41,7 +43,7 @@ def _shop(
 ) -> Scenario:
     clients = {name: with_label("client", node) for name, node in clients.items()}
     nodes = {**clients, "app1": app, "app2": deepcopy(app), "cache": cache, "db": db}
-    return Scenario(name, nodes, duration, Network(WIRE), sync_ms=0.0)
+    return _CAST(Scenario(name, nodes, duration, Network(WIRE), sync_ms=0.0))
 
 
 def _users(reads: Iterable[tuple[float, str]]) -> OpenLoop:

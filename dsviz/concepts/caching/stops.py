@@ -22,6 +22,12 @@ STALE_SET = (
     ),
     _stop("stale-set.expired", arrives("set", value="$12")),
 )
+REVOKED_LEASE = (
+    _stop("revoked-lease.lease", fault(Pause), given=[sent("row", value="$10")]),
+    _stop("revoked-lease.revoked", arrives("delete"), unless=[arrives("set")]),
+    _stop("revoked-lease.late-fill", arrives("set", value="$10"), given=[arrives("delete")]),
+    _stop("revoked-lease.fresh", arrives("set", value="$12"), unless=[sent("hit")]),
+)
 STAMPEDE = (
     _stop("stampede.hits", sent("hit")),
     _stop("stampede.expired", sent("miss")),

@@ -86,26 +86,6 @@ class App(Service):
         self.reply(request, "ok")
 
 
-class LeaseCache(Cache):
-    def on_start(self):
-        super().on_start()
-        self.leases = {}  # key: token
-
-    def miss(self, msg):
-        if msg.key not in self.leases:
-            self.leases[msg.key] = f"{self.random.getrandbits(16):04x}"  # real ones are longer
-        self.reply(msg, "miss", lease=self.leases[msg.key])
-
-    def on_set(self, msg):
-        if self.leases.get(msg.key) == msg.lease:
-            del self.leases[msg.key]
-            super().on_set(msg)
-
-    def on_delete(self, msg):
-        self.leases.pop(msg.key, None)  # revoke
-        super().on_delete(msg)
-
-
 class LeaseApp(App):
     def on_start(self):
         super().on_start()
@@ -119,17 +99,58 @@ class LeaseApp(App):
         self.send("cache", "set", key=request.key, value=value, lease=self.leases.pop(request.id))
 
 
-class CoalescingCache(LeaseCache):
-    def miss(self, msg):
-        if msg.key in self.leases:
-            self.reply(msg, "wait")
-        else:
-            super().miss(msg)
-
-
 class WaitingApp(LeaseApp):
     def after_wait(self, request, msg):
         self.set_timer("retry", 20, request=request)
 
     def on_timer_retry(self, request):
         self.on_read(request)
+
+
+class TimeoutApp(App):
+    def on_start(self):
+        super().on_start()
+        self.deadlines = {}  # by request id
+
+    def after_miss(self, request, msg):
+        self.deadlines[request.id] = self.now + 200
+        super().after_miss(request, msg)
+
+    def after_row(self, request, msg):
+        if self.now <= self.deadlines.pop(request.id):  # otherwise we have given up
+            super().after_row(request, msg)
+
+    def after_busy(self, request, msg):  # the database has refused the query
+        self.reply(request, "fail", reason="busy")
+
+
+class LeaseCache(Cache):
+    def on_start(self):
+        super().on_start()
+        self.leases = {}  # key: token
+
+    def miss(self, msg):  # called when a get finds no valid entry
+        if msg.key not in self.leases:
+            self.leases[msg.key] = f"{self.random.getrandbits(16):04x}"  # real ones are longer
+            self.set_timer("expire", 10_000, key=msg.key)  # the lease lasts 10 seconds
+        self.reply(msg, "miss", lease=self.leases[msg.key])
+
+    def on_set(self, msg):
+        if self.leases.get(msg.key) == msg.lease:  # otherwise ignore the fill
+            del self.leases[msg.key]
+            super().on_set(msg)
+
+    def on_delete(self, msg):
+        self.leases.pop(msg.key, None)  # revoke
+        super().on_delete(msg)
+
+    def on_timer_expire(self, key):
+        self.leases.pop(key, None)
+
+
+class CoalescingCache(LeaseCache):
+    def miss(self, msg):
+        if msg.key in self.leases:
+            self.reply(msg, "wait")
+        else:
+            super().miss(msg)

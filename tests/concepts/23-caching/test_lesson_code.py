@@ -1,5 +1,7 @@
 """What lesson 23 says about the classes that it defines."""
 
+from dataclasses import replace
+
 import pytest
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
@@ -7,13 +9,14 @@ from dsviz import Crash, hunt
 from dsviz.concepts.caching import checks, demos, laws
 from dsviz.targets import targets
 
-CORE = ("idea-stores", "idea-code", "idea-watch", "e1-setup", "e1-fix", "e2-setup", "e2-fix")
-DEEPER = ("deeper-lost-delete", "deeper-fix", "e3-code", "e3-fix")
+CORE = ("idea-stores", "idea-watch", "e1-setup", "e1-fix", "e1-leased", "e2-setup", "e2-fix")
+RESTART = ("e3-code", "e3-fix")
+DEEPER = ("deeper-lost-delete", "deeper-fix")
 
 
 @pytest.fixture(scope="module")
 def code():
-    return lesson_code("23-caching", *CORE, *DEEPER)
+    return lesson_code("23-caching", *CORE, *RESTART, *DEEPER)
 
 
 def arrivals(trace, kind):
@@ -47,6 +50,13 @@ def test_a_stampede_is_the_rate_times_the_refill_time(code):
     assert set(prices(coalesced)) == {"$10"}
 
 
+def test_the_lease_of_a_crashed_holder_expires_after_ten_seconds(code):
+    trace = replace(code.coalesced, duration=10_500).run(1, [Crash("app1", at=30)])
+    first, second = arrivals(trace, "miss")
+    assert second - first == pytest.approx(10_000, abs=30)
+    assert len(arrivals(trace, "set")) == 1
+
+
 def test_leases_do_not_replace_a_lost_delete(code):
     assert checks.invalidated(code.lost.run(1)).ok
     verdicts = code.lost.judge(code.lost.run(1, [Crash("app2", at=82)]))
@@ -56,7 +66,12 @@ def test_leases_do_not_replace_a_lost_delete(code):
 def test_a_cold_cache_recovers_only_with_load_shedding(code):
     stuck = code.restart.run(1)
     assert len({fill.data.key for fill in stuck.select("deliver", kind="set", since=2000)}) == 29
-    assert checks.hit_percent(stuck, since=3000) == pytest.approx(29, abs=5)
+    assert checks.hit_percent(stuck, since=3000) == 25
+    assert [fault.at for fault in code.restart.faults] == [2000, 2010]
+    assert checks.hit_percent(stuck, since=4000) < 30
+    assert max(arrivals(stuck, "set")) < 3000
+    assert sum(3000 <= at < 4000 for at in arrivals(stuck, "row")) == 100
+    assert 170 < checks.queries(stuck, since=4000) < 200
     ratios = dict(checks.hit_percent_over_time(code.shedding.run(1), since=1250))
     assert (ratios[2000], ratios[2250] < 30) == (100, True)
     assert all(ratio > 90 for at, ratio in ratios.items() if at >= 4000)
