@@ -53,6 +53,10 @@ class Worker(Station):
     shows = ("queue",)
     work = Constant(WORK_MS)
 
+    def enqueue(self, msg: Message) -> None:
+        """Add a request to the queue. In this lesson, "take" is for tokens."""
+        self.take(msg)
+
     def _begin(self) -> None:
         self.began = self.now
         super()._begin()

@@ -9,12 +9,14 @@ from random import Random
 
 from dsviz.concepts.rate_limiting.checks import bob_is_served, within_limit
 from dsviz.concepts.rate_limiting.cluster import WIRE_MS, Caller
+from dsviz.content._cast import Cast
 from dsviz.sim.faults import Pause
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 
 GATEWAYS = ("g1", "g2", "g3")
+_ONE, _THREE = Cast(__file__, "one-gateway"), Cast(__file__, "three-gateways")
 
 
 def _client(key: str, times: Sequence[float], gateways: Sequence[str] = ("g1",)) -> Caller:
@@ -43,14 +45,14 @@ def one_burst(gateway: Node, backend: Node) -> Scenario:
     """Return Ann sending seven requests in quick succession, and one more after a break."""
     ann = _client("ann", [*range(20, 90, 10), 450])
     nodes = {"ann": ann, "g1": gateway, "backend": backend}
-    return Scenario("One burst", nodes, 550, Network(WIRE_MS), checks=(within_limit,))
+    return _ONE(Scenario("One burst", nodes, 550, Network(WIRE_MS), checks=(within_limit,)))
 
 
 def at_the_boundary(gateway: Node, backend: Node) -> Scenario:
     """Return Ann sending 20 requests from 900 to 1,100 ms, with a burst of 10 allowed."""
     nodes = {"ann": _client("ann", _steady(100, 900, 1100)), "g1": gateway, "backend": backend}
     checks = (partial(within_limit, burst=10),)
-    return Scenario("Around a full second", nodes, 1500, Network(WIRE_MS), checks=checks)
+    return _ONE(Scenario("Around a full second", nodes, 1500, Network(WIRE_MS), checks=checks))
 
 
 def api(
@@ -71,13 +73,13 @@ def api(
     nodes |= dict.fromkeys(GATEWAYS, gateway) | ({"store": store} if store else {})
     nodes["backend"] = backend
     checks = (within_limit, bob_is_served)
-    return Scenario("Three gateways", nodes, until, Network(WIRE_MS), checks=checks)
+    return _THREE(Scenario("Three gateways", nodes, until, Network(WIRE_MS), checks=checks))
 
 
 def crowd(gateway: Node, backend: Node, per_s: float = 80, until: float = 10_000) -> Scenario:
     """Return many users, none of whom is anywhere near the limit."""
     nodes = {"users": _users({until: per_s}, ("g1",)), "g1": gateway, "backend": backend}
-    return Scenario("A crowd", nodes, until, Network(WIRE_MS))
+    return _ONE(Scenario("A crowd", nodes, until, Network(WIRE_MS)))
 
 
 def stall(gateway: Node, backend: Node, later_per_s: float = 30, until: float = 30_000) -> Scenario:

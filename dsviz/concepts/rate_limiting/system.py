@@ -65,7 +65,7 @@ class Gateway(Limiting):
 
 class Backend(cluster.Worker):
     def on_work(self, msg):
-        self.take(msg)  # join the queue
+        self.enqueue(msg)
 
     def served(self, msg):
         self.reply(msg, "ok", status=200, number=msg.number)
@@ -134,4 +134,4 @@ class BoundedBackend(Backend):
         if len(self.line) >= self.max_queue:
             self.reject(msg)
         else:
-            self.take(msg)  # join the queue
+            self.enqueue(msg)

@@ -132,6 +132,7 @@ def test_a_fixed_window_admits_twice_the_limit_and_a_sliding_one_does_not(code):
     for algorithm, count, status in (
         (code.FixedWindow, 20, "violated"),
         (code.SlidingWindow, 10, "ok"),
+        (code.TokenBucket, 6, "ok"),
     ):
         scenario = demos.at_the_boundary(code.Gateway(algorithm=algorithm), code.Backend())
         trace = scenario.run(1)
