@@ -84,7 +84,7 @@ COST = {
     "G1": "Lost: 0. Slowest acknowledgment: 819 ms. Reprocessed: 0.",
     "G2": "Lost: 0. Slowest acknowledgment: 2,017 ms. Reprocessed: 0.",
     "G3": "Lost: 0. Slowest acknowledgment: 2,634 ms. Reprocessed: 0.",
-    "G4": "Lost: 0. Slowest acknowledgment: 15 ms. Reprocessed: 8.",
+    "G4": "Lost: 0. No order was processed for 995 ms. Reprocessed: 8.",
     "G5": "Lost: 16. Slowest acknowledgment: 815 ms. Reprocessed: 0.",
 }
 

@@ -112,9 +112,9 @@ def day():
 def test_what_each_incident_costs_the_saga(day):
     assert [sale.cost(day, one).removeprefix("Slowest response: ") for one in INCIDENTS] == [
         "610 ms.",
-        "10 ms. Expired holds: 19.",
+        "Nothing was sold for 2,045 ms. Expired holds: 19.",
         "610 ms. Expired holds: 1. Refunded charges: 1.",
-        "10 ms.",
+        "No sale was lost. The page was down or wrong for 510 ms.",
         "10 ms. Rejected while the page showed free seats: 20.",
     ]
     assert list(sale.dashboard(day, "G1")["lamps"].values()) == [[]] * 4

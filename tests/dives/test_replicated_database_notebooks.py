@@ -161,6 +161,13 @@ class TestPostgres(EngineTests):
         assert "new primary: 0" in after
 
 
+class TestManualFailover(EngineTests):
+    lesson = f"{FOLDER}/2-game-day"
+
+    def test_both_other_servers_follow_the_new_primary(self):
+        assert self.stored("engine-promote").endswith("get x via s1: 3\nget x via p: 3\n")
+
+
 @pytest.mark.parametrize("incident", INCIDENTS)
 def test_the_player_of_an_incident_shows_all_its_stops(incident):
     violated = dict.fromkeys(("G3", "G5"), ("own writes are seen",))

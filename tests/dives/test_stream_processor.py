@@ -74,14 +74,16 @@ COST = {
     "G2": f"{CORRECT} Slowest result: 554 ms.",
     "G3": f"{CORRECT} Slowest result: 1,954 ms.",
     "G4": f"{CORRECT} Slowest result: 1,354 ms.",
-    "G5": "Missing results: 75. Duplicates: 0. Wrong counts: 0. Slowest result: 2,004 ms.",
+    "G5": "Missing results: 75. Duplicates: 0. Wrong counts: 0. No result arrived for 3,450 ms. "
+    "Slowest result: 2,004 ms.",
 }
 
 
 def test_what_each_incident_of_the_game_day_costs():
     run = runs.game_day().run(2)
     assert {incident: runs.cost(run, incident) for incident in runs.INCIDENTS} == COST
-    lost = [row[5] for row in run.rows if row[2] == "log"]
+    torn, *lost = [row[5] for row in run.rows if row[2] == "log"]
+    assert torn == "a checkpoint file failed its checksum"
     assert lost[0] == "results of checkpoint 42, part 0, are lost"
     assert len(lost) == 6  # three checkpoints of two workers: 75 payments
 

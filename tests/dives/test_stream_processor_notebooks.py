@@ -43,6 +43,11 @@ def test_the_capacity_estimate(design):
     assert design.latency == 16
 
 
+def test_the_default_heartbeat_timeout_misses_the_requirement(design, monkeypatch):
+    monkeypatch.setitem(design.recovery_seconds.__globals__, "restart", 50)
+    assert round(design.recovery_seconds(16) / 60, 1) == 5.3
+
+
 def test_key_groups_keep_a_restore_small_and_limit_the_parallelism(design):
     owners = (design.by_modulo, design.by_key_group)
     assert [design.files_needed(owner, 16, 17) for owner in owners] == [16, 2]

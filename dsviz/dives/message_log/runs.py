@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import pairwise
 from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict, labeled
@@ -292,4 +293,9 @@ def cost(trace: Trace, incident: str) -> str:
     lost = len([op for op in checks.lost(trace) if op in asked])
     slowest = max((op.return_ms or trace.duration) - (op.call_ms or 0.0) for op in asked)
     repeated = sum(since <= at < until for at in again(trace))
-    return f"Lost: {lost}. Slowest acknowledgment: {slowest:,.0f} ms. Reprocessed: {repeated}."
+    outage = f"Slowest acknowledgment: {slowest:,.0f} ms."
+    if incident == "G4":  # the producers do not see this outage
+        times = [since, *(one.time for one in done(trace) if since <= one.time < until), until]
+        gap = max(later - earlier for earlier, later in pairwise(times))
+        outage = f"No order was processed for {gap:,.0f} ms."
+    return f"Lost: {lost}. {outage} Reprocessed: {repeated}."

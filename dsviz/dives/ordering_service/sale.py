@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from itertools import pairwise
 from typing import Any
 
 from dsviz.check.verdict import Verdict, labeled
@@ -82,6 +83,14 @@ def dashboard(trace: Trace, incident: str) -> dict[str, Any]:
     return {"since": since, "until": until, "lamps": _violations(trace), "lines": lines}
 
 
+def _rebuild(trace: Trace) -> float:
+    """Return the time in ms from the page's shutdown until it shows new sales again."""
+    down = next((row.time for row in trace.select("crash", "page")), trace.duration)
+    shown = trace.shown("page", "sold")
+    before = max(sold for at, sold in shown if at <= down)
+    return next((at for at, sold in shown if sold > before), trace.duration) - down
+
+
 def cost(trace: Trace, incident: str) -> str:
     """Return what an incident cost, for the run book."""
     since, until, _ = runs.INCIDENTS[incident]
@@ -99,4 +108,10 @@ def cost(trace: Trace, incident: str) -> str:
         "Rejected while the page showed free seats": misled,
     } | {f"Violations of “{name}”": within(times) for name, times in _violations(trace).items()}
     rest = "".join(f" {name}: {count}." for name, count in counts.items() if count)
+    if incident == "G2":  # the response times show neither this outage nor the next
+        sales = [at for at, _ in _recorded(trace, "shop", "confirmed") if since <= at < until]
+        gap = max(later - earlier for earlier, later in pairwise([since, *sales, until]))
+        return f"Nothing was sold for {gap:,.0f} ms.{rest}"
+    if incident == "G4":
+        return f"No sale was lost. The page was down or wrong for {_rebuild(trace):,.0f} ms.{rest}"
     return f"Slowest response: {slowest:,.0f} ms.{rest}"

@@ -190,6 +190,11 @@ class Server(Node):
         """Which shards it leads."""
         return " ".join(shard for shard, one in self.replicas.items() if one.state == "leader")
 
+    @property
+    def _in_flight(self) -> int:
+        """The replicas' limit on unacknowledged entries, for the console's settings."""
+        return self.replica.batch
+
     def data_views(self) -> list[View]:
         """Show each replica's counter, and mark a server that leads any shard."""
         cells = [self._cell(shard) for shard in self.shards]

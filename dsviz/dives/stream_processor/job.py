@@ -26,6 +26,9 @@ class Job(Topic):
     def on_start(self) -> None:
         super().on_start()
         self.load()
+        files = (self.disk.read(f"checkpoint {place}") for place in range(self.keeps))
+        if any(data is not None and not unpacked(data) for data in files):
+            self.log("a checkpoint file failed its checksum")
         self.heard: dict[str, float] = {}  # when each worker was heard last
         self.workers: tuple[str, ...] = ()
         self.parts: dict[str, Any] = {}  # of the next checkpoint

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Sequence
+from itertools import pairwise
 from statistics import fmean
 from typing import Any
 
@@ -221,4 +222,8 @@ def cost(trace: Trace, incident: str) -> str:
         if op.call_ms and since <= op.call_ms < until
     )
     text = f"Missing results: {missing}. Duplicates: {duplicates}. Wrong counts: {wrong}."
+    if missing:  # the slowest result that did arrive would understate the outage
+        times = [since, *(at for at, _ in seen(trace) if since <= at < until)]
+        gap = max(later - earlier for earlier, later in pairwise(times))
+        text += f" No result arrived for {gap:,.0f} ms."
     return f"{text} Slowest result: {slowest:,.0f} ms."
