@@ -8,6 +8,7 @@ from typing import Any, ClassVar
 from dsviz.concepts.producer_acks import cluster
 from dsviz.concepts.producer_acks.checks import CHECKS, fates, lost
 from dsviz.concepts.producer_acks.cluster import BROKERS
+from dsviz.content._cast import Cast
 from dsviz.sim.faults import Crash, Cut, Fault, Pause, PowerLoss, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
@@ -16,6 +17,7 @@ from dsviz.trace import Trace
 from dsviz.views import Table, View
 
 _OUTCOMES = {"ok": "acked", "fail": "rejected", "info": "unknown"}
+_named = Cast(__file__, "lesson")
 
 
 class Producer(cluster.Producer):
@@ -81,14 +83,14 @@ def _cluster(
 
 def calm(broker: Node, controller: Node, acks: int | str = "all") -> Scenario:
     """Return three records and no faults."""
-    return _cluster("Three records", broker, controller, (30, 110, 190), 320, acks=acks)
+    return _named(_cluster("Three records", broker, controller, (30, 110, 190), 320, acks=acks))
 
 
 def leader_crash(broker: Node, controller: Node, acks: int | str, at: float = 202) -> Scenario:
     """Return a run in which the leader crashes soon after it has appended m2."""
     sends, faults = (30, 110, 190), [Crash("b1", at=at)]
-    return _cluster(
-        f"The leader crashes, acks={acks}", broker, controller, sends, 560, faults, acks
+    return _named(
+        _cluster(f"The leader crashes, acks={acks}", broker, controller, sends, 560, faults, acks)
     )
 
 
@@ -101,7 +103,7 @@ def frozen_followers(broker: Node, controller: Node) -> Scenario:
     """Return a run in which both followers freeze, and later the leader crashes."""
     faults = [*(Pause(name, at=95, duration=600) for name in BROKERS[1:]), Crash("b1", at=420)]
     sends = (30, 110, 350)
-    return _cluster("Both followers freeze", broker, controller, sends, 900, faults)
+    return _named(_cluster("Both followers freeze", broker, controller, sends, 900, faults))
 
 
 def last_replica(broker: Node, controller: Node) -> Scenario:
@@ -113,13 +115,13 @@ def last_replica(broker: Node, controller: Node) -> Scenario:
         Restart("b1", at=660),
     )
     sends = (30, 170, 330, 410)
-    return _cluster("The last replica in sync", broker, controller, sends, 920, faults)
+    return _named(_cluster("The last replica in sync", broker, controller, sends, 920, faults))
 
 
 def impatient_producer(broker: Node, controller: Node) -> Scenario:
     """Return a run in which a follower freezes for longer than the producer waits."""
     faults = [Pause("b3", at=95, duration=120)]
-    return _cluster("A timeout", broker, controller, (30, 110), 340, faults, timeout=80)
+    return _named(_cluster("A timeout", broker, controller, (30, 110), 340, faults, timeout=80))
 
 
 def _audited(
@@ -139,7 +141,7 @@ def long_freeze(broker: Node, controller: Node, per_second: int, crash: bool) ->
     faults: list[Fault] = [Pause(name, at=2000, duration=4500) for name in BROKERS[1:]]
     if crash:
         faults.append(Crash("b1", at=6000))
-    return _cluster("A long freeze", broker, controller, sends, 7000, faults, timeout=3000)
+    return _named(_cluster("A long freeze", broker, controller, sends, 7000, faults, timeout=3000))
 
 
 def rack_report(broker: Node, controller: Node) -> str:
@@ -149,8 +151,8 @@ def rack_report(broker: Node, controller: Node) -> str:
     one, both = (scenario.run(1, faults=faults) for faults in ([Crash("b2", at=95)], rack))
     acked = sum(op.f == "produce" and op.status == "ok" for op in one.history())
     return (
-        f"b2 fails: {acked} of 6 records acknowledged\n"
-        f"b3 freezes, and then rack A fails: {len(lost(both))} acknowledged records lost"
+        f"Broker 2 fails: {acked} of 6 records acknowledged\n"
+        f"Broker 3 freezes, and then rack A fails: {len(lost(both))} acknowledged records lost"
     )
 
 

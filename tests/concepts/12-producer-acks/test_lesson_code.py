@@ -48,7 +48,16 @@ def test_a_leader_crash_loses_a_record_with_acks_1_but_not_with_acks_all(code):
     assert at_stops(one, stops.LOST_RECORD)[0]["acked"] == "m0 m1 m2"
     waiting, retried, done = at_stops(every, stops.ACKS_ALL)
     assert (waiting["waiting"], retried["logs"]) == ("m2", [3, 3, 2])
-    assert done["acked"] == "m0 m1 m2"
+    assert (done["acked"], done["ISR"]) == ("m0 m1 m2", "b2 b3")
+
+
+def test_waiting_for_a_dead_replica_would_never_acknowledge_the_retry(code):
+    class WaitsForEveryReplica(code.Broker):
+        def replicated(self):
+            return min(self.fetched.get(b, 0) for b in demos.BROKERS if b != self.name)
+
+    history = demos.leader_crash(WaitsForEveryReplica(), code.Controller(), "all").run(1).history()
+    assert [op.value for op in history if (op.f, op.status) == ("produce", "ok")] == ["m0", "m1"]
 
 
 def test_an_isr_of_one_loses_records_unless_there_is_a_minimum(code):
