@@ -11,6 +11,7 @@ from dsviz.check.measures import latencies
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.leader_follower_replication.cluster import _Monitor
+from dsviz.content._cast import Cast
 from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Fault, PowerLoss, Restart
 from dsviz.sim.network import Network
@@ -21,6 +22,7 @@ from dsviz.trace import Trace
 from dsviz.views import with_label
 
 _TEXT = feedback_text(__file__)
+_CAST = Cast(__file__, "database")
 
 Choice = Callable[[Mapping[str, int]], str]
 FOLLOWERS = ("f1", "f2")
@@ -106,12 +108,12 @@ def _cluster(
 
 def calm(leader: Node, follower: Node | None = None) -> Scenario:
     """Return four writes, which reach the near follower f1 before the distant f2."""
-    return _cluster("Three replicas", leader, follower, 4, 360)
+    return _CAST(_cluster("Three replicas", leader, follower, 4, 360))
 
 
 def crash(leader: Node, follower: Node | None = None) -> Scenario:
     """Return a leader that crashes for good just after its fifth write. f1 is to take over."""
-    scenario = _cluster("The leader crashes", leader, follower, 5, 300)
+    scenario = _CAST(_cluster("The leader crashes", leader, follower, 5, 300))
     return replace(scenario, faults=(Crash("L", at=194),), checks=(acked_writes_survive,))
 
 
@@ -123,7 +125,7 @@ def promotion(leader: Node, follower: Node, choose: Choice) -> Scenario:
 
 def long_query(leader: Node, follower: Node | None = None) -> Scenario:
     """Return a read of the fourth write at f1, while a query keeps f1 from applying its log."""
-    scenario = _cluster("A long query", leader, follower, 5, 480)
+    scenario = _CAST(_cluster("A long query", leader, follower, 5, 480))
     ops = (Op("long_query", "x", 230, "f1", 115), Op("read", "x", 4, "f1", 290))
     nodes = {**scenario.nodes, "r": Reader(operations=ops)}
     return replace(scenario, nodes=nodes, checks=(reads_own_write,))
@@ -199,4 +201,4 @@ def two_crashes(replica: Node, rejoin: bool = False) -> Scenario:
     name, duration = ("The former leader rejoins", 440) if rejoin else ("Two crashes", 280)
     network = Network(5.0, by_link={("L", "f1"): 15.0, ("f1", "L"): 15.0})
     checks = (partial(acked_writes_survive, at=275),)  # before f1 takes a write of its own
-    return Scenario(name, nodes, duration, network, tuple(faults), checks)
+    return _CAST(Scenario(name, nodes, duration, network, tuple(faults), checks))

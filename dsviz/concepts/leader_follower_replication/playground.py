@@ -34,14 +34,17 @@ class Setup:
 
     def scenario(self, waits_for: int, promise: str, fetch_ms: float) -> Scenario:
         """Return eight writes to watch."""
-        return demos._steady(self._replica(waits_for, promise, fetch_ms))
+        return demos._CAST(demos._steady(self._replica(waits_for, promise, fetch_ms)))
 
     def numbers(self, waits_for: int, promise: str, fetch_ms: float) -> list[tuple[str, str]]:
         """Return measurements of a busy leader that crashes just before a fetch from f1."""
         at = (300 // fetch_ms + 1) * fetch_ms + 14
         trace = demos.busy_crash(self._replica(waits_for, promise, fetch_ms), at=at).run(1)
         return [
-            ("acknowledged writes that f1 lacks after the crash", str(len(demos.lost(trace)))),
+            (
+                "acknowledged writes that server B lacks after the crash",
+                str(len(demos.lost(trace))),
+            ),
             ("average write latency", demos.write_latency(trace)),
         ]
 

@@ -120,6 +120,12 @@ def test_experiment_3_a_log_cut_at_the_commit_point(code):
     assert [status(one) for one in runs] == ["violated", "ok"]
 
 
+def test_the_cautious_follower_deletes_a_write_that_was_acknowledged(code):
+    trace = demos.two_crashes(code.CautiousReplica()).run(1)
+    assert [lsn for _, lsn in trace.shown("f1", "lsn")][-2:] == [2, 1]
+    assert [op.value for op in demos.lost(trace)] == ["w2"]
+
+
 @pytest.mark.parametrize("back", [190, 300], ids=["before w4", "after w4"])
 def test_the_former_leader_truncates_only_w3(code, back):
     scenario = demos.two_crashes(code.EpochReplica(), rejoin=True)
