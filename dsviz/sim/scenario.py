@@ -90,7 +90,7 @@ class Scenario:
         kernel = kind(dict(self.nodes), self.network, seed, chosen, self.sync_ms)
         tracks = kernel.tracks if isinstance(kernel, Recorder) else []
         cast = {
-            id: member | {"label": self.nodes[id].__label__}
+            id: {"label": self.nodes[id].__label__} | member
             for id, member in self._cast.items()
             if views and id in self.nodes
         }

@@ -20,7 +20,9 @@ def state_fits_position(trace: Trace) -> Verdict:
         if what == "state" and node == "sink":
             now |= data
             if now["count"] != now["offset"]:
-                said = f"the sink's count is {now['count']:,} but its offset is {now['offset']:,}"
+                said = (
+                    f"the counter's total is {now['count']:,} but its offset is {now['offset']:,}"
+                )
                 return Verdict(name, "violated", f"At {time:,.0f} ms {said}.", time, (seq,))
     return Verdict(name, "ok", f"All {now['offset']:,} records were counted exactly once.")
 
@@ -34,7 +36,7 @@ def last_checkpoint_is_there(trace: Trace) -> Verdict:
         began, offset = next(row for row in trace.shown("sink", "offset") if row[0] >= start.time)
         if offset < saved:
             said = (
-                f"The sink resumed from record {offset:,}, although it had checkpointed at record "
+                f"The counter resumed from record {offset:,}, although it had checkpointed at record "
                 f"{saved:,}."
             )
             return Verdict(name, "violated", said, began, (start.seq,))

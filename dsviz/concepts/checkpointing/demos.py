@@ -15,6 +15,7 @@ from dsviz.concepts.checkpointing.cluster import (
 from dsviz.concepts.checkpointing.cluster import InputLog as InputLog
 from dsviz.concepts.checkpointing.cluster import Payer as Payer
 from dsviz.concepts.checkpointing.cluster import Worker as Worker
+from dsviz.content._cast import Cast
 from dsviz.sim.faults import Crash, Fault, PowerLoss, Restart
 from dsviz.sim.latency import Constant
 from dsviz.sim.network import Network
@@ -26,6 +27,7 @@ WIRE = 5.0  # ms
 SYNC = 50.0  # ms that a disk takes; a file is replaced in two steps, and takes two of them
 
 S = 1000.0  # ms
+_COUNTER, _PIPELINE = Cast(__file__, "counter"), Cast(__file__, "pipeline")
 
 
 def power(at: float, down: float = 500.0, torn: bool = False) -> tuple[Fault, Fault]:
@@ -57,9 +59,8 @@ def power_loss(worker: Worker, at: float, rate: float = 10, torn: bool = False) 
 
 def _counting(worker: Worker, length: int, rate: float, faults: tuple[Fault, ...] = ()) -> Scenario:
     both = {"src": InputLog(length=length, every=S / rate), "sink": worker}
-    return Scenario(
-        "Word count", both, length * S / rate + 2500, Network(WIRE), faults, CHECKS, SYNC
-    )
+    duration = length * S / rate + 2500
+    return _COUNTER(Scenario("Word count", both, duration, Network(WIRE), faults, CHECKS, SYNC))
 
 
 def bank(
@@ -116,6 +117,8 @@ def job(source: type[LogReader], counter: Operator, crash_at: float | None = Non
     }
     network = Network(20.0, by_link={("s2", "count"): Constant(140.0)})
     if crash_at is None:
-        return Scenario("Word count", nodes, 520, network, (), (counted_once,), 1.0)
+        return _PIPELINE(Scenario("Word count", nodes, 520, network, (), (counted_once,), 1.0))
     faults = (Crash("count", at=crash_at), Restart("count", at=crash_at + 50))
-    return Scenario("Word count with a crash", nodes, 1000, network, faults, (counted_once,), 1.0)
+    return _PIPELINE(
+        Scenario("Word count with a crash", nodes, 1000, network, faults, (counted_once,), 1.0)
+    )

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.concepts.event_sourcing.checks import _one_email_each, _same_after_rebuild, no_debts
 from dsviz.concepts.event_sourcing.cluster import EmailProvider as EmailProvider
+from dsviz.content._cast import Cast
 from dsviz.sim.faults import Crash, Fault, PowerLoss, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
@@ -42,7 +43,8 @@ class Bank:
         handlers = {name: self.handler() for name in sorted({op.to for op in work})}
         rest = {"store": self.store(), "v": self.projection()}
         cluster = {"c": client, **handlers, **rest, **own}
-        return Scenario(name, cluster, until, Network(2.0), tuple(faults), (no_debts,), 5.0)
+        scenario = Scenario(name, cluster, until, Network(2.0), tuple(faults), (no_debts,), 5.0)
+        return Cast(__file__, "bank")(scenario)
 
     def one_account(self) -> Scenario:
         """Return three accepted commands, a rejected one, and a rebuild of the projection."""

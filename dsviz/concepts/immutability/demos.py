@@ -7,6 +7,7 @@ from dsviz.concepts.immutability.checks import no_item_lost, offers_are_whole
 from dsviz.concepts.immutability.checks import reads_succeed as reads_succeed
 from dsviz.concepts.immutability.cluster import TABLE, Changing, Reader, Writer
 from dsviz.concepts.immutability.cluster import MarkedReader as MarkedReader
+from dsviz.content._cast import Cast
 from dsviz.sim.faults import Pause
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
@@ -15,6 +16,7 @@ from dsviz.trace import Trace
 from dsviz.views import with_label
 
 DELAYS = Schedule(("Pause", "Delay", "Slow"), (0, 2), ("store",))
+_CAST = Cast(__file__, "shop")
 WIRE = 5.0  # ms for each message
 
 
@@ -41,7 +43,7 @@ def shop(store: Node, gap: float = 10.0, until: float = 600.0) -> Scenario:
         "w": with_label("writer", Client(operations=changes)),
         "store": store,
     }
-    return Scenario("a shop", nodes, until, Network(WIRE), checks=(offers_are_whole,))
+    return _CAST(Scenario("a shop", nodes, until, Network(WIRE), checks=(offers_are_whole,)))
 
 
 def calm(store: Node) -> Scenario:
@@ -52,8 +54,10 @@ def calm(store: Node) -> Scenario:
         Op("rollback", "offer", 2, "store", 120),
     )
     nodes = {"r": _reader(at=40, gap=40), "w": writer, "store": store}
-    return Scenario(
-        "Adding versions", nodes, 150, Network(WIRE), checks=(offers_are_whole,), sync_ms=0.0
+    return _CAST(
+        Scenario(
+            "Adding versions", nodes, 150, Network(WIRE), checks=(offers_are_whole,), sync_ms=0.0
+        )
     )
 
 
@@ -64,7 +68,9 @@ def two_writers(store: Node) -> Scenario:
         "b": Writer(operations=(Op("append", "list", "tea", "store", 25),)),
         "store": store,
     }
-    return Scenario("Two writers", nodes, 80, Network(WIRE), checks=(no_item_lost,), sync_ms=0.0)
+    return _CAST(
+        Scenario("Two writers", nodes, 80, Network(WIRE), checks=(no_item_lost,), sync_ms=0.0)
+    )
 
 
 def hundred_items(store: Node) -> Scenario:
@@ -78,8 +84,15 @@ def _appends(store: Node, items: int) -> Scenario:
         return Writer(operations=work, think=3.0, timeout=60_000)
 
     nodes = {"a": writer("a"), "b": writer("b"), "store": store}
-    return Scenario(
-        "A shopping list", nodes, 80.0 * items, Network("lan"), checks=(no_item_lost,), sync_ms=0.0
+    return _CAST(
+        Scenario(
+            "A shopping list",
+            nodes,
+            80.0 * items,
+            Network("lan"),
+            checks=(no_item_lost,),
+            sync_ms=0.0,
+        )
     )
 
 
@@ -91,20 +104,24 @@ def offer(store: Node) -> Scenario:
         "store": store,
     }
     faults = (Pause("r", at=25, duration=40),)
-    return Scenario("an offer", nodes, 120, Network(WIRE), faults, (offers_are_whole,), sync_ms=0.0)
+    return _CAST(
+        Scenario("an offer", nodes, 120, Network(WIRE), faults, (offers_are_whole,), sync_ms=0.0)
+    )
 
 
 def slow_reader(store: Node) -> Scenario:
     """Return ten writes per second, and a read at 3,000 ms that pauses for three seconds."""
     reader = Reader(operations=(Op("read", "offer", to="store", at=3000),), timeout=60_000)
     nodes = {"r": reader, "w": Changing(), "store": store}
-    return Scenario(
-        "A slow reader",
-        nodes,
-        8000,
-        Network(WIRE),
-        (Pause("r", at=3005, duration=3000),),
-        sync_ms=0.0,
+    return _CAST(
+        Scenario(
+            "A slow reader",
+            nodes,
+            8000,
+            Network(WIRE),
+            (Pause("r", at=3005, duration=3000),),
+            sync_ms=0.0,
+        )
     )
 
 
@@ -123,7 +140,9 @@ def paused_reader(store: Node) -> Scenario:
     )
     nodes = {"r": _reader(at=20), "w": writer, "store": store}
     faults, checks = (Pause("r", at=25, duration=125),), (offers_are_whole, reads_succeed)
-    return Scenario("A paused reader", nodes, 200, Network(WIRE), faults, checks, sync_ms=0.0)
+    return _CAST(
+        Scenario("A paused reader", nodes, 200, Network(WIRE), faults, checks, sync_ms=0.0)
+    )
 
 
 def _reader(at: float, gap: float = 0) -> Node:

@@ -7,6 +7,21 @@ from dsviz.sim.node import Node
 FIELDS = ("name", "price")
 
 
+class OverwritingStore(Node):
+    def on_start(self):
+        self.offer = ("chair", 40)
+
+    def on_write(self, msg):
+        self.offer = msg.value  # the old offer is lost
+        self.reply(msg, "ok")
+
+    def on_read(self, msg):
+        self.reply(msg, "page", value=self.offer[FIELDS.index(msg.key)], version=0)
+
+    def data_views(self):
+        return pictures.offer(self.offer)
+
+
 class VersionedStore(Node):
     shows = ("head",)
     first = ("chair", 40)  # a tuple, so it cannot be modified
@@ -47,21 +62,6 @@ class VersionedStore(Node):
 
     def data_views(self):  # what the player draws
         return pictures.versions(self.versions, self.head)
-
-
-class OverwritingStore(Node):
-    def on_start(self):
-        self.offer = ("chair", 40)
-
-    def on_write(self, msg):
-        self.offer = msg.value  # the old offer is lost
-        self.reply(msg, "ok")
-
-    def on_read(self, msg):
-        self.reply(msg, "page", value=self.offer[FIELDS.index(msg.key)], version=0)
-
-    def data_views(self):
-        return pictures.offer(self.offer)
 
 
 class ListStore(VersionedStore):
