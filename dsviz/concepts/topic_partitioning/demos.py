@@ -13,12 +13,15 @@ from dsviz.concepts.topic_partitioning import laws
 from dsviz.concepts.topic_partitioning.checks import keys_in_order
 from dsviz.concepts.topic_partitioning.cluster import Controller as Controller
 from dsviz.concepts.topic_partitioning.cluster import Database
+from dsviz.content._cast import Cast
 from dsviz.sim.faults import Pause
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 from dsviz.views import Entry, Log, Queue, Status, View
+
+_named = Cast(__file__, "topic")
 
 NAMES = tuple(f"key-{number}" for number in range(1, 1001))
 _CROWD = tuple(f"key-{number}" for number in range(1, 10_001))
@@ -57,10 +60,15 @@ def consumers_keep_up(trace: Trace) -> Verdict:
     name = "consumers keep up"
     for event in trace.select("state"):
         if event.data.get("lag", 0) > MOST_LAG:
-            sentence = f"More than {MOST_LAG} records are waiting in partition {event.node}."
+            sentence = f"More than {MOST_LAG} records are waiting in {event.node}."
             tag = "consumer fell behind"
             return Verdict(name, "violated", sentence, event.time, (event.seq,), tag=tag)
     return Verdict(name, "ok", f"No partition had more than {MOST_LAG} records waiting.")
+
+
+def _ada_in_order(trace: Trace) -> Verdict:
+    """Judge the order for a reader who has not met keys yet."""
+    return replace(keys_in_order(trace), label="Ada's records stay in order")
 
 
 @dataclass(frozen=True)
@@ -70,29 +78,39 @@ class Topic:
     partition: type[Node]
     consumer: type[Node]
 
+    def two_records(self, producer: type[Node]) -> Scenario:
+        """Return Ada's deposit and withdrawal, for the same consumers as in `calm`."""
+        nodes = {"p": producer(records=[(20, "ada", 1), (40, "ada", 2)])}
+        checks = (_ada_in_order,)
+        return _named(self._scenario("A deposit and a withdrawal", nodes, (10, 60), 180, checks))
+
     def calm(self, producer: type[Node]) -> Scenario:
         """Return three keys in two partitions, of which the second has the slower consumer."""
         keys = [("ada", 1), ("bo", 1), ("ada", 2), ("cy", 1), ("bo", 2)]
         records = [(20.0 * turn, *record) for turn, record in enumerate(keys, 1)]
-        return self._scenario("Two partitions", {"p": producer(records=records)}, (10, 60), 220)
+        return _named(
+            self._scenario("Two partitions", {"p": producer(records=records)}, (10, 60), 220)
+        )
 
     def hot_key(self, producer: type[Node]) -> Scenario:
         """Return a key with a record every 20 ms, for consumers that need 32 ms for each."""
         records = [(20.0 * number, "ada", number) for number in range(1, 21)]
         records += [(130.0 * number, "bo", number) for number in range(1, 4)]
         nodes = {"p": producer(records=records)}
-        return self._scenario("A hot key", nodes, (22, 22), 720, (consumers_keep_up, keys_in_order))
+        return _named(
+            self._scenario("A hot key", nodes, (22, 22), 720, (consumers_keep_up, keys_in_order))
+        )
 
     def growing(self, producer: type[Node]) -> Scenario:
         """Return two partitions that become three while the consumer of t1 is behind."""
         records = [(10, "bo", 1), (20, "jo", 1), (40, "ada", 1), (100, "ada", 2)]
         nodes = {"p": producer(records=records), "ctl": Controller()}
-        return self._scenario("Adding a partition", nodes, (10, 80, 10), 320)
+        return _named(self._scenario("Adding a partition", nodes, (10, 80, 10), 320))
 
     def two_clients(self, java: type[Node], python: type[Node]) -> Scenario:
         """Return two producers that each send one record with the same key."""
         nodes = {"java": java(records=[(20, "ada", 1)]), "py": python(records=[(50, "ada", 2)])}
-        return self._scenario("Two clients", nodes, (10, 80), 240)
+        return _named(self._scenario("Two clients", nodes, (10, 80), 240))
 
     def _scenario(
         self,

@@ -41,7 +41,8 @@ class Setup:
         producer, consumer = self.ways[care]
         if salt:
             producer = type(self.salting.__name__, (self.salting, producer), {})
-        return demos.Topic(self.partition, consumer)._busy(producer, add, skew, work_ms)
+        topic = demos.Topic(self.partition, consumer)
+        return demos._named(topic._busy(producer, add, skew, work_ms))
 
     def numbers(
         self, add: int, care: str, skew: float, salt: bool, work_ms: float

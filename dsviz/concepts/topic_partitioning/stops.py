@@ -43,6 +43,12 @@ def _only_in_t1(event: When) -> When:
     return lambda trace: () if list(sent("produce", dst="t0", key="ada")(trace)) else event(trace)
 
 
+ROUND_ROBIN = (
+    _stop("round-robin.deposit", holds("t1", "ada #1")),
+    _stop("round-robin.withdrawal", holds("t0", "ada #2"), given=[holds("t1", "ada #1")]),
+    _stop("round-robin.overtaking", _processed(2), unless=[_processed(1)]),
+    _stop("round-robin.out-of-order", _out_of_order(_processed(1))),
+)
 CALM = (
     _stop("calm.first-record", holds("t1", "ada #1"), unless=[_lag("t1", 2)]),
     _stop("calm.another-key", holds("t0", "bo #1")),

@@ -11,12 +11,21 @@ from dsviz.draw.data import sections_at
 @pytest.fixture(scope="module")
 def code():
     cells = ("idea-code", "e1-fix", "e2-fix", "e3-code", "e3-fix", "e2-barrier-code")
-    return lesson_code("14-topic-partitioning", *cells)
+    return lesson_code("14-topic-partitioning", "idea-turns-watch", *cells)
 
 
 def test_the_keys_go_where_the_figure_says(code):
     hashes = [code.java_partitioner(key, 2**31) for key in ("bo", "cy", "ada")]
     assert hashes == [140560636, 147403792, 313287821]
+
+
+def test_the_withdrawal_overtakes_the_deposit_unless_the_key_picks_the_partition(code):
+    def applied(producer):
+        run = code.bank.two_records(producer).run(1)
+        return [event.data.seq for event in run.select("deliver", kind="apply")]
+
+    assert applied(code.RoundRobinProducer) == [2, 1]
+    assert applied(code.Producer) == [1, 2]
 
 
 def test_salting_removes_the_lag_and_the_order(code):
@@ -36,6 +45,7 @@ def test_the_overtaking_record_and_the_overtaken_one_are_outlined(code):
 
 def guided(code):
     return [
+        (code.bank.two_records(code.RoundRobinProducer), stops.ROUND_ROBIN),
         (code.topic.calm(code.Producer), stops.CALM),
         (code.topic.hot_key(code.Producer), stops.HOT_KEY),
         (code.topic.hot_key(code.SaltingProducer), stops.SALTED),
@@ -53,6 +63,7 @@ def test_all_stops_are_shown_and_changed_code_hides_the_untrue_ones(code):
     assert shown(code.topic.hot_key(code.SaltingProducer), stops.HOT_KEY) == []
     assert shown(code.topic.hot_key(code.Producer), stops.SALTED) == []
     assert shown(code.draining, stops.GROWING) == ["Waiting", "Third partition"]
+    assert shown(code.bank.two_records(code.Producer), stops.ROUND_ROBIN) == ["Deposit"]
     same_hash = code.topic.two_clients(code.Producer, code.Murmur2Producer)
     assert shown(same_hash, stops.TWO_CLIENTS) == ["Java client"]
 
