@@ -123,8 +123,11 @@ def test_everything_that_a_deck_loads_is_in_its_folder(folder, deck):
     assert [name for name in loaded if not (folder / name).is_file()] == []
 
 
-def test_a_deck_has_the_figures_charts_and_players_of_the_core_path(deck):
-    cells = core_path("04-quorum")
+def test_a_deck_has_the_figures_charts_and_players_of_the_core_path(tmp_path):
+    need_reveal()
+    make_slides(tmp_path, ["03-failover"])
+    deck = BeautifulSoup((tmp_path / "03-failover.html").read_text("utf-8"), "html.parser")
+    cells = core_path("03-failover")
     text = "".join("".join(cell["source"]) for cell in cells)
     pictures = [
         "".join(output["data"]["text/plain"])
@@ -134,7 +137,7 @@ def test_a_deck_has_the_figures_charts_and_players_of_the_core_path(deck):
     ]
     players = sum(caption.startswith("Player(") for caption in pictures)
     assert len(deck.select(".player")) == players > 0
-    assert len(deck.select("img[src$='.png']")) == len(pictures) - players
+    assert len(deck.select("img[src$='.png']")) == len(pictures) - players > 0
     assert len(deck.select("img[src$='.svg']")) == text.count(".svg)") > 0
 
 
@@ -147,7 +150,7 @@ def test_every_prediction_is_asked_beside_its_setup_and_then_answered(deck):
         assert [li.text for li in slide.select(".question li")] == list(choices.values())
         (answer,) = slide.select(".right, .observed")
         assert answer.find_parent(class_="fragment")
-    assert any("Only r1 has received v2" in setup.text for setup in deck.select(".setup"))
+    assert any("Only replica 1 has received v2" in setup.text for setup in deck.select(".setup"))
 
 
 def test_the_quiz_and_the_cards_are_asked_with_their_answers_in_the_notes(deck):

@@ -8,6 +8,7 @@ import re
 import struct
 from contextlib import closing
 from html import escape
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -123,7 +124,7 @@ class Lesson:
     def _only_introduces_code(self, cell: Cell, text: str) -> bool:
         """Whether a text has one paragraph, and then comes code that makes no sense without it."""
         before, listing, _ = text.partition("<pre")
-        following = self.cells[self.cells.index(cell) + 1 :][:1]
+        following = [after for one, after in pairwise(self.cells) if one["id"] == cell["id"]]
         is_open = any(
             one["cell_type"] == "code"
             and not one["metadata"].get("jupyter", {}).get("source_hidden")

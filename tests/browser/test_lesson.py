@@ -121,12 +121,12 @@ def test_an_accessibility_audit_of_what_a_lesson_asks(page: Any, dark: bool) -> 
 
 def test_a_prediction_is_kept_and_shown_beside_the_outcome(lesson: Any) -> None:
     page = lesson("idea-code", "e2-predict", "e2-reveal", "e2-watch").page
-    page.get_by_label("A: v2, B: v1").check()
+    page.get_by_label("Ann: v2, Bob: v1").check()
     page.get_by_role("button", name="Save prediction").click()
     page.get_by_text("The result is in the next cell").first.wait_for()
     page.evaluate("window.jupyterapp.commands.execute('notebook:run-all-cells')")
-    page.get_by_text("You predicted “A: v2, B: v1”, which is correct.").wait_for(timeout=30_000)
-    assert page.get_by_label("A: v2, B: v1").is_checked()
+    page.get_by_text("You predicted “Ann: v2, Bob: v1”, which is correct.").wait_for(timeout=30_000)
+    assert page.get_by_label("Ann: v2, Bob: v1").is_checked()
 
 
 UNPREDICTED = [
@@ -195,11 +195,11 @@ def test_an_answer_cannot_be_read_before_its_cell_is_run(open_notebook: Any, tmp
 
 def test_an_answer_that_nobody_hears_is_not_lost_in_silence(page: Any) -> None:
     shown = page("e2-predict")
-    shown.get_by_label("A: v2, B: v1").check()
+    shown.get_by_label("Ann: v2, Bob: v1").check()
     restart_kernel(shown)
     shown.get_by_role("button", name="Save prediction").click()
     shown.locator(".ds-kit").get_by_text("Run this cell again").wait_for(timeout=10_000)
-    assert shown.get_by_label("A: v2, B: v1").is_checked(), "the answer still stands there"
+    assert shown.get_by_label("Ann: v2, Bob: v1").is_checked(), "the answer still stands there"
 
 
 def test_what_is_said_to_screen_readers_makes_no_scrollbar(page: Any) -> None:

@@ -47,7 +47,7 @@ def test_a_deck_can_be_presented_offline(page, tmp_path):
     expect(slide.locator(".right")).to_be_hidden()
     page.keyboard.press("ArrowRight")
     expect(slide.locator(".right")).to_be_visible()
-    expect(slide.locator(".right")).to_have_text("A: v2, B: v1")
+    expect(slide.locator(".right")).to_have_text("Ann: v2, Bob: v1")
     expect(slide.locator(".question")).to_be_hidden()
     expect(slide.locator(".setup")).to_be_visible()
 

@@ -464,7 +464,7 @@ def without_python(page):
 @pytest.mark.parametrize(
     ("words", "lesson", "heading"),
     [
-        ("split brain", "03-failover", "Experiment 1: the leader is cut off"),
+        ("split brain", "03-failover", "2. The leader is cut off"),
         ("hot partition", "14-topic-partitioning", "Experiment 1: skewed keys"),
         ("idempotency key", "05-idempotence", "How it works"),
     ],
@@ -634,10 +634,10 @@ def test_the_text_about_a_result_waits_for_it_and_the_prediction_gets_a_verdict(
     page.emulate_media(media="screen")
     place.get_by_role("button", name="Show what happens").click()
     assert text.is_visible()
-    place.locator(".dk-outcome").get_by_text("200 writes").wait_for()  # no second click
+    place.locator(".dk-outcome").get_by_text("5 orders").wait_for()  # no second click
     asked = page.locator("#cell-e1-predict")
     asked.scroll_into_view_if_needed()
-    for guess, verdict in (("0", "✗ Too low"), ("200", "✓ Correct")):
+    for guess, verdict in (("0", "✗ Too low"), ("5", "✓ Correct")):
         asked.locator("input").fill(guess)
         asked.get_by_role("button", name="Save prediction").click()
         place.locator(".dk-verdict", has_text=verdict).wait_for()

@@ -17,7 +17,7 @@ ADDRESSES = json.loads((RELEASED / "lessons-d798838.json").read_text(encoding="u
 LATEST = json.loads((RELEASED / "lessons-13901e9.json").read_text(encoding="utf-8"))
 RESULTS = {"5eb8cae": LESSONS, "13901e9": LATEST}
 #: The lessons of `LATEST` whose old code CI runs. Add a lesson when you rewrite it.
-QUICK = ("07", "11", "16", "17", "18", "19", "20")
+QUICK = ("04", "07", "11", "16", "17", "18", "19", "20")
 HUNTS = json.loads((RELEASED / "hunts-version1.json").read_text(encoding="utf-8"))
 
 

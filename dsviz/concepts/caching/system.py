@@ -132,7 +132,7 @@ class LeaseCache(Cache):
     def miss(self, msg):  # called when a get finds no valid entry
         if msg.key not in self.leases:
             self.leases[msg.key] = f"{self.random.getrandbits(16):04x}"  # real ones are longer
-            self.set_timer("expire", 10_000, key=msg.key)  # the lease lasts 10 seconds
+            self.set_timer("expire", 10_000, key=msg.key)  # replaces this key's older timer
         self.reply(msg, "miss", lease=self.leases[msg.key])
 
     def on_set(self, msg):

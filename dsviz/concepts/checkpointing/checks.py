@@ -36,7 +36,7 @@ def last_checkpoint_is_there(trace: Trace) -> Verdict:
         began, offset = next(row for row in trace.shown("sink", "offset") if row[0] >= start.time)
         if offset < saved:
             said = (
-                f"The counter resumed from record {offset:,}, although it had checkpointed at record "
+                f"The job resumed from record {offset:,}, although it had checkpointed at record "
                 f"{saved:,}."
             )
             return Verdict(name, "violated", said, began, (start.seq,))

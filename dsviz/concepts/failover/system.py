@@ -32,7 +32,7 @@ class Database(Node):
     interval = 50  # ms between heartbeats
 
     def on_start(self):
-        self.orders = self.disk.read("log", default=[])
+        self.log = self.disk.read("log", default=[])
         self.is_leader, self.epoch = False, 0
         self.on_timer_tick()
 
@@ -59,6 +59,10 @@ class Database(Node):
         else:
             self.reply(msg, "fail")
 
+    @property
+    def orders(self):
+        return self.log
+
     def acknowledge(self, msg):
         self.reply(msg, "ok")  # without waiting for the standby
 
@@ -67,7 +71,7 @@ class Database(Node):
             self.save(list(msg.log))
 
     def save(self, log):
-        self.orders = log
+        self.log = log
         self.disk.write("log", log)
         self.disk.sync()
 
@@ -121,7 +125,7 @@ class PackingDatabase(LeasedDatabase):
     def on_written(self, msg):
         pass  # ignore the storage's reply
 
-    on_fenced = on_written
+    on_fenced = on_written  # and its refusal, which we add below
 
 
 class Storage(cluster.BaseStorage):
