@@ -103,6 +103,10 @@ def test_a_leak_is_noticed(leak, tmp_path):
     assert len(leaks(copy)) == 1
 
 
+#: What P1's warm-up gives on purpose.
+WARM_UP = {("P1", f"async def on_{kind}(self, request):") for kind in ("shorten", "resolve")}
+
+
 def test_no_line_of_a_solution_is_left():
     for lab in all_labs():
         master = _sources(SOLUTIONS / lab / f"{lab}.ipynb")
@@ -110,7 +114,7 @@ def test_no_line_of_a_solution_is_left():
         for name, source in master.items():
             regions = re.findall(r"### BEGIN SOLUTION\n(.*?)### END SOLUTION", source, re.DOTALL)
             for line in "".join(regions).splitlines():
-                if len(line.strip()) > 25:
+                if len(line.strip()) > 25 and (lab[:2], line.strip()) not in WARM_UP:
                     assert line not in stub[name].splitlines(), line
 
 

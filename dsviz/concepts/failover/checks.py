@@ -40,7 +40,7 @@ def one_leader_acks(trace: Trace) -> Verdict:
     for time, seq, _, client, src, _, sent, _ in acks:
         since, leader = max(one for one in began if one[0] <= sent)
         if leader != src:
-            text = f"{_name(trace, src)} acknowledged a write from {client} at {sent:,.0f} ms"
+            text = f"{_name(trace, str(src))} acknowledged a write from {client} at {sent:,.0f} ms"
             text += f", although {_name(trace, leader)} had been the leader since {since:,.0f} ms."
             tag = "ack from a replaced leader"
             return Verdict(name, "violated", text, time, (seq,), tag=tag)
