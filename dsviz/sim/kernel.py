@@ -7,6 +7,7 @@ work).
 
 from __future__ import annotations
 
+import math
 from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import nullcontext
@@ -190,7 +191,9 @@ class Kernel(Timing):
         if blocking is None and not power:
             blocking = self._sync_ending_now(slot)
         done = None if blocking is None else blocking[5][0]  # its handler has not got any further
-        lost = slot.disk._crash(self.now, power, draw, done)
+        # A paused handler has not made the writes that are held back.
+        until = math.nextafter(slot.held[0][0], 0) if slot.held else self.now
+        lost = slot.disk._crash(until, power, draw, done)
         if lost:
             self._record("undone", slot.name, lost)
         slot.timers.clear()

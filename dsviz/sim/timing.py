@@ -70,6 +70,9 @@ class Timing(Mail):
         slot = self.slots[name]
         if not slot.up or slot.starts != starts:
             return
+        if slot.held and then is None:  # its handler was paused before it asked for this sync
+            slot.held.append(entry)
+            return
         if slot.stalls:
             slot.stalled.append(entry)
             return
