@@ -198,14 +198,20 @@ def main():
     parser.add_argument("--seed", type=int, default=0, help="the first seed to use")
     parser.add_argument("--share", type=float, default=1.0, help="of the budget, for a quick look")
     parser.add_argument("--times", type=int, help="how many searches a correct answer gets")
+    parser.add_argument("--only", help="only the searches with this in their name")
     parser.add_argument("--show", action="store_true", help="print each failing run")
     parser.add_argument("--store", action="store_true")
     asked = parser.parse_args()
-    if asked.store and asked.names:
+    if asked.store and (asked.names or asked.only):
         parser.error("--store replaces all of the lab's stored runs, so it takes no names")
     labs = [lab_named(path.parent.name) for path in sorted(ROOT.glob(f"labs/{asked.lab}*/*.ipynb"))]
     if not labs:
         parser.error(f"there is no lab {asked.lab}; there are: {', '.join(guided_labs())}")
+    if asked.only:
+        labs = [
+            replace(lab, _searches=tuple(one for one in lab._searches if asked.only in one.name))
+            for lab in labs
+        ]
     return max(commands[asked.command](lab, asked) for lab in labs)
 
 

@@ -41,7 +41,8 @@ class Version1:
         checks = (*self.steps, *(check for check in lab.checks if check.points))
         messages = [(m.old, m.new, dict(m.fields), dict(m.implies)) for m in self.messages]
         names = (dict(self.cells), dict(self.classes), messages, dict(self.nodes))
-        searches = (one for one in lab._searches if one.name not in self.spared)
+        usual = (one for one in lab._searches if not one.is_extreme)  # the old text promised less
+        searches = (one for one in usual if one.name not in self.spared)
         return replace(
             lab,
             classes=self.cells,

@@ -228,7 +228,7 @@ class Finder:
         if kind == "crash":
             yield known.check, replace(known.case, scenario=_with_crashes(scenario))
         sources = [self._trials(self._all_checks(), classes)]
-        for search in self._lab._searches:
+        for search in (one for one in self._lab._searches if not one.is_extreme):
             if kind in fault_kinds.kinds_in(search):
                 limited = fault_kinds.limited_to(search, kind or "")
                 check = limited.replaying(self._graded[0], sample(0, MOST_TRIES))

@@ -1,6 +1,18 @@
 """Searches for a run in which a submission breaks a rule. See docs/search.md."""
 
+from dsviz.grading._search.extremes import PREFIXES, TIMES, long_runs, odd_values
 from dsviz.grading._search.model import FaultModel, Links, Nodes, between
 from dsviz.grading._search.runs import Search, starts
 
-__all__ = ["FaultModel", "Links", "Nodes", "Search", "between", "starts"]
+__all__ = [
+    "PREFIXES",
+    "TIMES",
+    "FaultModel",
+    "Links",
+    "Nodes",
+    "Search",
+    "between",
+    "long_runs",
+    "odd_values",
+    "starts",
+]

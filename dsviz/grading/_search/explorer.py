@@ -7,6 +7,8 @@ from collections.abc import Callable, Hashable
 from dataclasses import dataclass
 from random import Random
 
+from dsviz.grading._search.crash_points import CrashPoint, crash_points, stopped_at
+from dsviz.grading._search.model import STOPS
 from dsviz.grading._search.mutations import Observed, Plan, signature
 from dsviz.grading._search.runs import LONGEST_RECIPE, NAME, SEEDS, Recipe, Search
 from dsviz.grading.lab import Case, Check, Classes
@@ -17,6 +19,9 @@ from dsviz.trace import Trace
 MUTATED = 0.55  # the share of the runs that change an earlier one
 CORPUS = 40  # earlier runs that are kept for that
 CANDIDATES = 5  # mutations, of which the one whose type has been tried least is run
+CRASH_EVERY = 3  # one in so many runs stops a node at a crash point
+CALM_EVERY = 10  # of those runs, one in so many has no faults, and only supplies the points
+EXAMPLES = 6  # that are kept of each type of crash point
 
 
 @dataclass
@@ -37,6 +42,8 @@ class Explorer:
         self._random = Random(f"{seed}/search/{search.name}")
         self._corpus: list[_Entry] = []
         self._behaviors, self._changes = Counter[Hashable](), Counter[Hashable]()
+        self._points: dict[Hashable, list[tuple[Recipe, Plan, int, CrashPoint]]] = {}
+        self._can_stop, self._made = bool(search.model.options(STOPS)), 0
         self.recipe, self._plan = self._new()
 
     @garbage_seldom()
@@ -47,23 +54,62 @@ class Explorer:
         trace, verdict = judged(self._check, Case(NAME, scenario, plan.seed, waived=search.waived))
         if not verdict.ok:
             return False
+        self._made += 1
+        if search.is_long:  # a few runs cover more if they have nothing in common
+            self.recipe, self._plan = self._new()
+            return True
         behavior = _behavior(trace)
         self._behaviors.update(behavior)
         if len(self.recipe) < LONGEST_RECIPE:
             seen = Observed.of(scenario, trace, search.probes)
             self._corpus.append(_Entry(self.recipe, plan, seen, behavior))
+            is_new = any(self._behaviors[one] == 1 for one in behavior)
+            if self._can_stop and (not plan.faults or (is_new and self._random.random() < 0.3)):
+                self._collect_points(trace)
         if len(self._corpus) >= 2 * CORPUS:
             self._corpus = sorted(self._corpus, key=self._promise)[-CORPUS:]
-        mutation = self._mutation() if self._random.random() < MUTATED else None
-        self.recipe, self._plan = mutation or self._new()
+        self.recipe, self._plan = self._changed() or self._new()
         return True
+
+    def _changed(self) -> tuple[Recipe, Plan] | None:
+        turn, between = divmod(self._made, CRASH_EVERY)
+        if between or not self._can_stop:
+            return self._mutation() if self._random.random() < MUTATED else None
+        return self._new(SEEDS) if turn % CALM_EVERY == 1 or not self._points else self._crash()
+
+    def _collect_points(self, trace: Trace) -> None:
+        """Keep a few points of each type in this run. Runs with faults add those of recoveries."""
+        alike: dict[Hashable, list[tuple[int, CrashPoint]]] = {}
+        for number, point in enumerate(crash_points(self._search.model, self._plan, trace), 1):
+            alike.setdefault(point.type, []).append((number, point))
+        for type, points in alike.items():
+            chosen = {"any": self._random.choice(points)}
+            if points[0][1].rank == 1:  # the first and the last often begin and end a phase
+                chosen |= {"first": points[0], "last": points[-1]}
+            for place, example in chosen.items():
+                examples = self._points.setdefault((type, place), [])
+                examples[:] = *examples[1 - EXAMPLES :], (self.recipe, self._plan, *example)
+
+    def _crash(self) -> tuple[Recipe, Plan] | None:
+        """Stop a node at the type of point that has been tried least."""
+        random = self._random
+
+        def tries(type: Hashable) -> float:
+            return (self._changes[type] + random.uniform(0.5, 1)) * self._points[type][0][-1].rank
+
+        type = min(self._points, key=tries)
+        self._changes[type] += 1
+        recipe, plan, number, point = random.choice(self._points[type])
+        seed = number * SEEDS + random.randrange(SEEDS)
+        plan = stopped_at(self._search.model, plan, point, Random(f"{seed}/mutation"))
+        return ((*recipe, seed), plan) if plan.change else None
 
     def _promise(self, entry: _Entry) -> float:
         rarity = sum(sorted(1 / self._behaviors[one] for one in entry.behavior))  # in a fixed order
         return rarity / (1 + entry.children / 2)
 
-    def _new(self) -> tuple[Recipe, Plan]:
-        seed = self._random.randrange(SEEDS)
+    def _new(self, lowest: int = 0) -> tuple[Recipe, Plan]:
+        seed = lowest + self._random.randrange(SEEDS)
         return (seed,), self._search.first(seed)
 
     def _mutation(self) -> tuple[Recipe, Plan] | None:

@@ -12,6 +12,7 @@ from dsviz.grading._search.runs import Recipe, Search, sample
 from dsviz.grading.lab import Check, Lab, Mark
 
 SAMPLE = 8  # recipes of a lab that the judge always runs itself
+THOROUGH = 10  # times the normal number of runs
 FALLBACK = 4  # if a search does not finish, the judge runs one recipe for so many of its runs
 
 
@@ -20,6 +21,12 @@ class Proposal(NamedTuple):
 
     finished: bool
     recipe: Recipe | None = None
+
+
+def thorough(lab: Lab) -> Lab:
+    """Return a lab whose searches make the same runs, and then go on."""
+    searches = tuple(replace(one, runs=THOROUGH * one.runs) for one in lab._searches)
+    return replace(lab, _searches=searches, _thorough=True)
 
 
 def last_hidden(lab: Lab) -> Check | None:
@@ -41,11 +48,16 @@ def with_search(
     searched = 0
     for search in lab._searches:
         finished, recipe = propose(search)
+        if search.is_extreme and finished:  # the other searches' samples already guard the result
+            searched += search.runs
+            continue
         recipes = [*filter(None, [recipe]), *sample(lab.hidden_seeds[0], _sample_size(lab))]
         if not (found := run(search.replaying(check, recipes))).holds:
             return found
         if finished:
             searched += search.runs
+            continue
+        if search.is_long:  # it has probably hit a limit
             continue
         # The search crashed, or saw a failure that the judge does not, as with shared state.
         recipes = sample(lab.hidden_seeds[0] + 1, search.runs // FALLBACK)
@@ -58,7 +70,7 @@ def with_search(
 
 
 def _sample_size(lab: Lab) -> int:
-    return -(-SAMPLE // len(lab._searches))
+    return -(-SAMPLE // sum(not one.is_extreme for one in lab._searches))
 
 
 def step_runs(lab: Lab, check: Check, only: str | None = None) -> Iterator[Check]:

@@ -17,7 +17,7 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
 
 AFTERMATH = 100  # after a fault, in which the nodes are still recovering from it
-_NO_DIGITS = str.maketrans("", "", digits)
+NO_DIGITS = str.maketrans("", "", digits)
 
 
 class Plan(NamedTuple):
@@ -56,7 +56,7 @@ def _targets(trace: Trace) -> list[Target]:
         if what == "deliver" and peer != node:
             found.append(Target(info, peer, node, time, (roles[peer], *signature(data))))
         elif what == "write":
-            file = str(data).translate(_NO_DIGITS)[:4]
+            file = str(data).translate(NO_DIGITS)[:4]
             found.append(Target(time, node, None, time, (roles[node], "disk", file)))
     return found
 
@@ -67,6 +67,7 @@ class Observed(NamedTuple):
     targets: list[Target]
     probes: list[tuple[str, Op]]
     responses: list[float]
+    trace: Trace
 
     @classmethod
     def of(cls, scenario: Scenario, trace: Trace, kinds: Sequence[str]) -> Observed:
@@ -75,7 +76,7 @@ class Observed(NamedTuple):
         probes = [(name, op) for name, one in clients for op in one.operations if op.f in kinds]
         history = trace.history() if probes else ()
         responses = sorted(op.return_ms for op in history if op.return_ms and op.f not in kinds)
-        return cls(_targets(trace), probes, responses)
+        return cls(_targets(trace), probes, responses, trace)
 
 
 def mutated(model: FaultModel, plan: Plan, seen: Observed, random: Random) -> Plan:

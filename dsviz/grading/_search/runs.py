@@ -3,6 +3,8 @@
 A **recipe** is a list of seeds. The first one draws a workload and its faults, and each further one
 is a mutation, which depends on the run so far. Any recipe gives a run within the lab's fault model,
 so the judge can replay one without trusting whoever found it.
+
+A first seed of `SEEDS` or more draws no faults. A further one of that size names a crash point.
 """
 
 from __future__ import annotations
@@ -15,10 +17,11 @@ from random import Random
 from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict
+from dsviz.grading._search.crash_points import crash_points, stopped_at
 from dsviz.grading._search.model import FaultModel, end_of
 from dsviz.grading._search.mutations import Observed, Plan, mutated, stretched
 from dsviz.grading._search.swarm import swarm
-from dsviz.grading.lab import Case, Check, Classes, Property
+from dsviz.grading.lab import _LIMITS, Case, Check, Classes, Property
 from dsviz.sim.faults import Fault
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
@@ -34,10 +37,11 @@ DRAWS = 20  # of faults that the model does not allow, before a run goes without
 
 
 class Start(NamedTuple):
-    """A situation for the search to vary. `faults` gets a seed."""
+    """A situation for the search to vary. `faults` gets a seed, and are shifted unless exact."""
 
     cluster: Cluster
     faults: Callable[[int], Iterable[Fault]]
+    is_exact: bool = False
 
 
 def starts(setting: Any, *situations: Any) -> tuple[Start, ...]:
@@ -71,13 +75,22 @@ class Search:
     waived: tuple[str, ...] = ()
     old_names: object = None  # as plain data, if it has been adapted to a lab's first version
     start_share: float = 1 / 3  # of the new runs
+    is_extreme: bool = False  # see the module `extremes`
+
+    @property
+    def is_long(self) -> bool:
+        """Whether its runs are so long that correct code may hit the sandbox's limits."""
+        return _LIMITS in self.waived
 
     def first(self, seed: int) -> Plan:
         """Return the plan that a recipe begins with."""
         random, model = Random(f"{seed}/faults"), self.model
+        if seed >= SEEDS:
+            return Plan(seed, None, model.until + model.longest, ())
         if self.starts and random.random() < self.start_share:
             start = random.randrange(len(self.starts))
-            faults = stretched(tuple(self.starts[start].faults(seed)), random)
+            faults = tuple(self.starts[start].faults(seed))
+            faults = faults if self.starts[start].is_exact else stretched(faults, random)
             last = max([model.until, *map(end_of, faults)])
             return Plan(seed, start, last + model.longest, faults)
         drawn = (tuple(swarm(model, random)) for _ in range(DRAWS))
@@ -85,7 +98,11 @@ class Search:
 
     def after(self, plan: Plan, seen: Observed, seed: int) -> Plan:
         """Return the plan that the next seed of a recipe leads to."""
-        return mutated(self.model, plan, seen, Random(f"{seed}/mutation"))
+        random = Random(f"{seed}/mutation")
+        if seed < SEEDS:
+            return mutated(self.model, plan, seen, random)
+        points = crash_points(self.model, plan, seen.trace)[seed // SEEDS - 1 :]
+        return stopped_at(self.model, plan, points[0], random) if points else plan
 
     def scenario(self, classes: Classes, plan: Plan) -> Scenario:
         """Return the scenario of a plan."""

@@ -15,7 +15,7 @@ from types import CodeType
 from typing import Any
 
 from dsviz.grading._search.explorer import Explorer
-from dsviz.grading._search.judging import Proposal
+from dsviz.grading._search.judging import THOROUGH, Proposal
 from dsviz.grading._search.runs import LONGEST_RECIPE, SEEDS, Recipe, Search
 from dsviz.grading.lab import Lab
 from dsviz.grading.places import folder_of
@@ -33,7 +33,8 @@ def propose(nursery: Nursery, lab: Lab, search: Search, seed: int) -> Proposal:
     module = module_of(lab)
     modules = modules_for(module, bool(search.old_names))
     request: Any = (modules, module, search.name, search.old_names, seed)
-    channel, deadline, recipe = nursery.fork(), time.monotonic() + LIMIT_S, None
+    seconds = LIMIT_S * (THOROUGH if lab._thorough else 1)
+    channel, deadline, recipe = nursery.fork(), time.monotonic() + seconds, None
     try:
         for _ in range(1 + search.runs):
             following = _recipe(channel.ask(("search", 0, 0.0, 0, None, request)).get("next"))
@@ -55,7 +56,7 @@ def module_of(lab: Lab) -> str:
 def _recipe(seeds: object) -> Recipe | None:
     if not isinstance(seeds, list | tuple) or not 1 <= len(seeds) <= LONGEST_RECIPE:
         return None
-    return tuple(seeds) if all(type(one) is int and 0 <= one < SEEDS for one in seeds) else None
+    return tuple(seeds) if all(type(one) is int and 0 <= one < SEEDS**2 for one in seeds) else None
 
 
 @cache

@@ -7,7 +7,7 @@ from random import Random
 
 from dsviz.concepts.log_based_storage.lab._cluster import KEYS, SETTLED, WITHIN, _change, _store
 from dsviz.concepts.log_based_storage.lab._properties import PROMISES, goes_on
-from dsviz.grading._search import FaultModel, Nodes, Search
+from dsviz.grading._search import PREFIXES, FaultModel, Nodes, Search, long_runs, odd_values
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import PowerLoss, Restart
 from dsviz.sim.node import Op
@@ -16,7 +16,9 @@ from dsviz.sim.scenario import Scenario
 MODEL = FaultModel((Nodes(("s",), ("Crash", "PowerLoss"), 15),), until=160)
 
 
-def cluster(gaps: tuple[int, ...], classes: Classes, seed: int, over: float) -> Scenario:
+def cluster(
+    gaps: tuple[int, ...], classes: Classes, seed: int, over: float, extra_ms: int = 0
+) -> Scenario:
     """Return puts and deletes that are about one of `gaps` ms apart, and reads among them.
 
     Most keys are written rarely, so that a lost or revived value is still there to be read.
@@ -24,7 +26,7 @@ def cluster(gaps: tuple[int, ...], classes: Classes, seed: int, over: float) -> 
     random = Random(seed)
     keys, gap = random.sample(KEYS, random.choice((2, 4, len(KEYS)))), random.choice(gaps)
     weights = [random.choice((1, 1, 8)) for _ in keys]
-    deletes, until = random.choice((0.0, 0.2, 0.4)), random.randint(50, MODEL.until)
+    deletes, until = random.choice((0.0, 0.2, 0.4)), extra_ms + random.randint(50, MODEL.until)
     work, reads, at = [], [], 3.0
     while at < until:
         [key] = random.choices(keys, weights)
@@ -43,7 +45,11 @@ def cluster(gaps: tuple[int, ...], classes: Classes, seed: int, over: float) -> 
 
 # Restarts postpone compactions, so a busy store may have to hold writes past rule 5's deadline.
 _SAFETY = tuple(one for one in PROMISES if one is not goes_on)
+_STEADY = Search("steady", partial(cluster, (6, 9, 20)), MODEL, PROMISES, runs=250, probes=("get",))
+_BUSY = Search("busy", partial(cluster, (2, 3, 4)), MODEL, _SAFETY, runs=220, probes=("get",))
 SEARCHES = (
-    Search("steady", partial(cluster, (6, 9, 20)), MODEL, PROMISES, runs=250, probes=("get",)),
-    Search("busy", partial(cluster, (2, 3, 4)), MODEL, _SAFETY, runs=220, probes=("get",)),
+    _STEADY,
+    _BUSY,
+    odd_values(_STEADY, 40, writes=("put",), keys=PREFIXES),
+    long_runs(_BUSY, 8, partial(cluster, (5, 7), extra_ms=14 * MODEL.until), times=15),
 )

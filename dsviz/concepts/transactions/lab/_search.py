@@ -3,12 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from functools import partial
 from itertools import count
 from random import Random
 
 from dsviz.concepts.transactions.lab._cluster import FIRST, SIMILAR, _scenario
 from dsviz.concepts.transactions.lab._properties import PROPERTIES
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import (
+    TIMES,
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
@@ -41,16 +51,19 @@ def _work(random: Random, keys: Sequence[str], values: Iterator[int], until: int
         at += random.randint(4, pace)
 
 
-def cluster(classes: Classes, seed: int, over: float) -> Scenario:
+def cluster(classes: Classes, seed: int, over: float, times: int = 1) -> Scenario:
     """Return random transactions on a few keys, and an audit after the faults."""
     random, values = Random(seed), count(1)
     keys = random.sample(KEYS, random.choice((1, 2, 3, len(KEYS))))
-    until = random.choice((40, 80, MODEL.until))
+    until = times * random.choice((40, 80, MODEL.until))
     work = {name: list(_work(random, keys, values, until)) for name in CLIENTS}
     return _scenario(classes, SIMILAR, work, over)
 
 
+_FAULTS = Search("faults", cluster, MODEL, PROPERTIES, runs=280)
 SEARCHES = (
     Search("conflicts", cluster, FaultModel((), until=0), PROPERTIES, runs=120),
-    Search("faults", cluster, MODEL, PROPERTIES, runs=280),
+    _FAULTS,
+    odd_values(_FAULTS, 30, writes=("write",), values=("",)),  # the table starts with zeros
+    long_runs(_FAULTS, 8, partial(cluster, times=TIMES)),
 )

@@ -1,0 +1,154 @@
+"""Derives searches with unusual workloads from a lab's ordinary one. Times are in ms."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from copy import copy
+from dataclasses import replace
+from functools import partial
+from random import Random
+from typing import Any
+
+from dsviz.grading._search.model import STOPS, FaultModel, Links
+from dsviz.grading._search.runs import DRAWS, Cluster, Search, Start
+from dsviz.grading._search.swarm import on_node, swarm
+from dsviz.grading.lab import _LIMITS, Classes
+from dsviz.sim.faults import Delay, Fault
+from dsviz.sim.node import Client, Op
+from dsviz.sim.scenario import Scenario
+
+FALSY = (0, "")
+PREFIXES = ("k", "k1", "k10", "k1/", "k1/0", "k1:0", "k 1", "1")
+TIMES = 10  # a long run is so many times as long as an ordinary one
+LATE_WINDOWS = 12
+FEWEST_IN_A_BURST = 10
+
+
+def odd_values(
+    search: Search,
+    runs: int,
+    writes: Sequence[str] = (),
+    values: Sequence[Any] = FALSY,
+    equal: bool = False,
+    keys: Sequence[Any] = (),
+    cluster: Cluster | None = None,
+) -> Search:
+    """Return a search in which some requests of the kinds in `writes` carry one of `values`.
+
+    Different values stay different, unless the properties can judge `equal` ones. The requests'
+    keys are renamed to `keys`. A lab whose clients have no list of operations passes a `cluster`.
+    """
+
+    def build(classes: Classes, seed: int, over: float) -> Scenario:
+        scenario, random = (cluster or search.cluster)(classes, seed, over), Random(f"{seed}/odd")
+        every = [op for client in _clients(scenario).values() for op in client.operations]
+        written = [op.value for op in every if op.f in writes]
+        names = _renaming((op.key for op in every if op.key), keys, random)
+        odd = _renaming(written, values, random)
+        if equal:
+            odd = {value: random.choice([*values, written[0], value]) for value in written}
+
+        def changed(op: Op) -> Op:
+            value = odd.get(op.value, op.value) if op.f in writes else op.value
+            return replace(op, key=names.get(op.key, op.key), value=value)
+
+        return _with_operations(scenario, partial(map, changed))
+
+    name = f"{search.name}, odd values"
+    return replace(search, name=name, cluster=build, runs=runs, starts=(), is_extreme=True)
+
+
+def long_runs(
+    search: Search,
+    runs: int,
+    cluster: Cluster | None = None,
+    times: int = TIMES,
+    late: bool = True,
+    bursts: bool = True,
+) -> Search:
+    """Return a search whose faults are spread over `times` the usual period.
+
+    The workload has to fill that period, so pass a `cluster` unless the usual one goes on until
+    `over`. With `late`, an early message can arrive at the end, long after its retry. With
+    `bursts`, a client can send only one kind of request for half of the run.
+    """
+    model = replace(search.model, until=search.model.until * times)
+
+    def build(classes: Classes, seed: int, over: float) -> Scenario:
+        scenario, random = (cluster or search.cluster)(classes, seed, over), Random(f"{seed}/burst")
+        has_burst = bursts and random.random() < 0.25
+        return _with_operations(scenario, partial(_burst, random)) if has_burst else scenario
+
+    def faults(seed: int) -> Sequence[Fault]:
+        random = Random(f"{seed}/long")
+        drawn = (_long_faults(model, search.model, late, random) for _ in range(DRAWS))
+        return next(filter(model.allows, drawn), ())
+
+    return replace(
+        search,
+        name=f"{search.name}, long runs",
+        cluster=build,
+        model=model,
+        runs=runs,
+        starts=(Start(build, faults, is_exact=True),),
+        start_share=1.0,
+        waived=(*search.waived, _LIMITS),
+        is_extreme=True,
+    )
+
+
+def _long_faults(model: FaultModel, usual: FaultModel, late: bool, random: Random) -> list[Fault]:
+    """Most faults come near the end, because an early restart would clear what has piled up."""
+    faults = list(_late_messages(model, random)) if late and random.random() < 0.6 else []
+    ending = replace(model, since=model.until - usual.until + usual.since)
+    style, stops = random.random(), model.options(STOPS)
+    if stops and style < 0.4:
+        group, kind = random.choice(stops)
+        for node in (*group.names, random.choice(group.names)):
+            faults += on_node(group, kind, node, random.randint(ending.since, ending.until), 1)
+    elif style < 0.7 or not faults:
+        faults += swarm(ending if style < 0.8 else model, random)
+    return faults
+
+
+def _late_messages(model: FaultModel, random: Random) -> Iterator[Fault]:
+    """The windows do not overlap, because their delays would add up."""
+    groups = [group for group, _ in model.options(("Delay",)) if isinstance(group, Links)]
+    step = (model.until - model.since) // (3 * LATE_WINDOWS)
+    for number in range(LATE_WINDOWS if groups and step > 1 else 0):
+        at, lasts = model.since + number * step, random.randint(1, step // 2)
+        arrives, links = (
+            random.randint(model.until * 4 // 5, model.until),
+            random.choice(groups).pairs,
+        )
+        _, dst = random.choice(links)
+        yield from (
+            Delay(arrives - at - lasts, *link, at, lasts) for link in links if link[1] == dst
+        )
+
+
+def _burst(random: Random, ops: Sequence[Op]) -> Sequence[Op]:
+    if len(ops) < 2 * FEWEST_IN_A_BURST:
+        return ops
+    first, last, kind = len(ops) // 4, 3 * len(ops) // 4, random.choice(ops).f
+    return [*ops[:first], *(op for op in ops[first:last] if op.f == kind), *ops[last:]]
+
+
+def _renaming(old: Iterable[Hashable], new: Sequence[Any], random: Random) -> dict[Any, Any]:
+    """Give some of `old` the first of the `new` names that are not in use."""
+    used = list(dict.fromkeys(old)) if new else []
+    random.shuffle(used)
+    return dict(zip(used, [one for one in new if one not in used], strict=False))
+
+
+def _clients(scenario: Scenario) -> dict[str, Client]:
+    return {name: node for name, node in scenario.nodes.items() if isinstance(node, Client)}
+
+
+def _with_operations(
+    scenario: Scenario, change: Callable[[Sequence[Op]], Iterable[Op]]
+) -> Scenario:
+    clients = {name: copy(client) for name, client in _clients(scenario).items()}
+    for client in clients.values():
+        client.operations = tuple(change(client.operations))
+    return replace(scenario, nodes={**scenario.nodes, **clients})
