@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.check.timeline import timeline
@@ -20,7 +21,7 @@ from dsviz.concepts.event_sourcing.lab._cluster import (
 )
 from dsviz.concepts.event_sourcing.lab._properties import JUDGED, balance_before, one_mail_each
 from dsviz.content._wording import feedback_text
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, Duplicate, Loss
 from dsviz.sim.node import Op
@@ -97,22 +98,23 @@ def commands(classes: Classes, seed: int, over: float) -> Scenario:
     return run
 
 
-def backlog(classes: Classes, seed: int, over: float) -> Scenario:
+def backlog(classes: Classes, seed: int, over: float, more: int = 0, gap: int = 10) -> Scenario:
     """Return many events for one account, while h1 does not hear about its own first one."""
     random, begin = Random(seed), COMMANDS.since
-    count = random.choice((4, 12, 40))
+    count = random.choice((4, 12, 40)) + more
     work = [Op("deposit", NEW, 1, "h1", begin)]
-    work += [Op("deposit", NEW, 2 + n, "h2", begin + 10 * (n + 1)) for n in range(count)]
-    healed = begin + 10 * count + random.randint(15, 40)
+    work += [Op("deposit", NEW, 2 + n, "h2", begin + gap * (n + 1)) for n in range(count)]
+    healed = begin + gap * count + random.randint(15, 40)
     work += [Op("balance", NEW, -n, "h1", healed - 4 + 8 * n) for n in range(3)]
     run = _bank(classes, work, max(over, healed) + 25 + SETTLED / 2, without=("m", "post"))
     return run.branch(Cut("store", "h1", begin + 7, healed - begin - 7))
 
 
-def emails(classes: Classes, seed: int, over: float) -> Scenario:
+def emails(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
     """Return deposits, often more than the provider remembers, and time to catch up with them."""
     random = Random(seed)
     times = sorted(random.sample(range(1, EMAILS.until, 9), random.choice((2, 5, 13, 17))))
+    times += range(EMAILS.until, EMAILS.until + 10 * more, 10)
     work = [Op("deposit", NEW, amount, "h1", at) for amount, at in enumerate(times, 1)]
     return _bank(classes, work, over + SETTLED / 2 + 20 * len(work), without=("h2",))
 
@@ -132,8 +134,23 @@ def checkpoint_keeps_up(trace: Trace) -> Verdict:
 
 
 _MONEY = tuple(one for one in JUDGED if one is not one_mail_each)
+_COMMANDS = Search("commands", commands, COMMANDS, _MONEY, runs=330)
+_EMAILS = Search("emails", emails, EMAILS, (*JUDGED[:2], one_mail_each, checkpoint_keeps_up), 110)
+_BACKLOG = Search("backlog", backlog, COMMANDS, _MONEY, runs=30)
 SEARCHES = (
-    Search("commands", commands, COMMANDS, _MONEY, runs=330),
-    Search("emails", emails, EMAILS, (*JUDGED[:2], one_mail_each, checkpoint_keeps_up), 110),
-    Search("backlog", backlog, COMMANDS, _MONEY, runs=30),
+    _COMMANDS,
+    _EMAILS,
+    _BACKLOG,
+    odd_values(_COMMANDS, 20, writes=("deposit", "withdraw"), values=(0,)),
+    odd_values(_EMAILS, 5, writes=("deposit",), values=(0,)),
+    # Commands that pile up conflict with each other, so they get no deadline.
+    long_runs(
+        replace(_BACKLOG, waived=("goes on",)),
+        6,
+        partial(backlog, more=105, gap=16),
+        times=8,
+        bursts=False,
+    ),
+    # Many late emails would push the recent ones out of the provider's memory.
+    long_runs(_EMAILS, 6, partial(emails, more=105), times=8, late=False),
 )

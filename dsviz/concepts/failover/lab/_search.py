@@ -13,7 +13,16 @@ from dsviz.concepts.failover.lab._cluster import LEASE, MONITORS, SERVERS, App, 
 from dsviz.concepts.failover.lab._properties import reads_are_fresh
 from dsviz.concepts.failover.lab._situations import RESTARTED, RUNS, SLEEPS
 from dsviz.concepts.failover.lab._steps import LATE_LOGS, LATE_VOTES
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, starts
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+    starts,
+)
 from dsviz.grading.kit import promises
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
@@ -42,8 +51,8 @@ def _alone(node: str, until: int) -> FaultModel:
     return FaultModel((Nodes((node,), ("PowerLoss",), until // 3), links), until)
 
 
-# A monitor either crashes or loses power in one run. Step 4 does not save a renewal, so it loses a
-# vote if a crash interrupts the first sync and the power fails later.
+# A monitor either crashes or loses power in one run. Earlier given code lost a vote if a crash
+# interrupted its sync and the power failed later.
 SAFETY = _model(Nodes(MONITORS, ("PowerLoss", "Pause"), 200), until=350)
 LIVENESS = _model(Nodes(MONITORS, ("Crash", "Pause"), 350, may_stay_down=True), until=250)
 #: The part of the model that makes the storage's messages late.
@@ -105,7 +114,8 @@ def _cluster(
         at, writer = random.randint(5, until), random.choice((retried, once))
         for ms in (0, *random.sample(range(1, 15), random.randint(0, 2))):
             writer.append((at + ms, random.choice(("s1", "s1", "s2"))))
-    values = (f"w{number}" for number in random.sample(range(1, 40), 39))
+    count = max(39, len(retried) + len(once))
+    values = (f"w{number}" for number in random.sample(range(1, count + 1), count))
 
     def operations(sent: list[tuple[float, str]]) -> tuple[Op, ...]:
         return tuple(Op("write", "log", next(values), to, at) for at, to in sorted(sent))
@@ -128,6 +138,12 @@ def safety(classes: Classes, seed: int, over: float) -> Scenario:
     random = Random(seed)
     reads = range(random.randint(3, 25), int(over) + 70, random.choice((17, 29)))
     return _cluster(classes, random, SAFETY.until + 100, [], reads)
+
+
+def steady(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a long stream of writes, and reads until a new leader can have taken over."""
+    reads = range(50, int(over) + 3 * LEASE, 70)
+    return _cluster(classes, Random(seed), int(over), [*range(20, 1300, 10)], reads)
 
 
 def logs(classes: Classes, seed: int, over: float) -> Scenario:
@@ -205,11 +221,14 @@ _DEEP = starts(
     replace(RUNS, cluster=safety),
     *(replace(one, setting=None) for one in (SLEEPS, RESTARTED, LATE_VOTES[0], *LATE_LOGS[:2])),
 )
+_SAFETY = Search("safety", safety, SAFETY, ALL, runs=85, probes=("read",), starts=_DEEP)
 SEARCHES = (
     Search("storage", storage, _alone("storage", 150), (no_errors, *STORING), runs=120),
     Search("monitor", monitor, _alone("m1", 600), (no_errors, *VOTING), runs=180),
-    Search("safety", safety, SAFETY, ALL, runs=85, probes=("read",), starts=_DEEP),
+    _SAFETY,
     Search("logs", logs, LOGS, ALL, runs=85, probes=("read",)),
     Search("leases", leases, SAFETY, ALL, runs=75, probes=("read",)),
     Search("recovery", recovery, LIVENESS, (*ALL, checks.recovers), runs=45),
+    odd_values(_SAFETY, 20, writes=("write",), values=("",)),
+    long_runs(_SAFETY, 8, steady, times=4),
 )

@@ -31,6 +31,7 @@ class Broker:
     epoch: int = 0
     isr: tuple[str, ...] = ()
     asked: tuple[str, ...] = ()
+    incarnation: Any = None  # as in its latest `restarted`
 
 
 @dataclass
@@ -51,8 +52,11 @@ class Replication:
         if step.what == "start":
             self.brokers[step.node] = Broker(admitted=step.node not in self.brokers)
         broker, msg = self.brokers[step.node], step.data
-        if step.receives("role"):
-            broker.admitted |= msg.re is not None
+        if step.sends("restarted"):
+            broker.incarnation = step.field("incarnation")
+        elif step.receives("role"):
+            is_current = step.field("incarnation") in (None, broker.incarnation)
+            broker.admitted |= msg.re is not None and is_current
             if broker.admitted and msg.epoch > broker.epoch:
                 broker.epoch, broker.isr, broker.asked = msg.epoch, tuple(msg.isr), ()
                 self._advance(step.node)

@@ -15,7 +15,7 @@ from dsviz.concepts.producer_acks.lab._invariants import ANSWERED_WITHIN, follow
 from dsviz.concepts.producer_acks.lab._properties import failed_means_absent
 from dsviz.concepts.producer_acks.lab._step_properties import followers_rejoin
 from dsviz.content._wording import feedback_text
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading._search.runs import Start
 from dsviz.grading.kit import Situation, promises
 from dsviz.grading.kit.declare import Cluster
@@ -45,7 +45,7 @@ def _keeps_a_log(faults: Sequence[Fault]) -> bool:
     """Whether a broker that can be elected is sure to keep its log."""
     restarts = [one.node for one in faults if isinstance(one, Restart) and one.node in BROKERS]
     erased = {name for one in faults if isinstance(one, PowerLoss) for name in one.nodes} - {"ctl"}
-    # The given code would take a late answer to one restart for the answer to the next.
+    # Earlier given code would take a late answer to one restart for the answer to the next.
     late = (f.dst for f in faults if isinstance(f, Delay | Reorder | Duplicate) and f.src == "ctl")
     if any(restarts.count(str(name)) > 1 for name in late):
         return False
@@ -149,6 +149,13 @@ def backlog(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(_partition(classes, [over + 70], app=app), faults=(Cut("b1", "p", 10, 50),))
 
 
+def steady(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a long stream of records, with gaps in which the followers can catch up."""
+    times = range(10, 1450, 12)
+    app = _app(times, [f"w{n}" for n in Random(seed).sample(range(1000), len(times))])
+    return _partition(classes, [over / 2, over + 70, over + 200], app=app)
+
+
 def _suspected(seed: int) -> list[Fault]:
     """Return faults that make the controller take a running broker for dead."""
     random = Random(seed)
@@ -184,19 +191,20 @@ def _early(cluster: Cluster, *chosen: Situation) -> tuple[Start, ...]:
 _READS = (promises.no_record_twice, promises.what_was_read_stays, failed_means_absent)
 _SAFETY = (no_errors, checks.follows_every_epoch, *_READS)
 _DEEP = (situations.IS_CUT_OFF, situations.IS_ALONE, situations.ELECTS[5], *situations.RESTARTS)
-SEARCHES = (
-    Search(
-        "commits",
-        commits,
-        MODEL,
-        _SAFETY,
-        runs=105,
-        probes=("read",),
-        starts=(
-            *_early(commits, *_DEEP, *situations.ELECTS[1:5], situations.LEADS_AGAIN),
-            *(Start(commits, faults) for faults in (_suspected, _relapses) * 2),
-        ),
+_COMMITS = Search(
+    "commits",
+    commits,
+    MODEL,
+    _SAFETY,
+    runs=105,
+    probes=("read",),
+    starts=(
+        *_early(commits, *_DEEP, *situations.ELECTS[1:5], situations.LEADS_AGAIN),
+        *(Start(commits, faults) for faults in (_suspected, _relapses) * 2),
     ),
+)
+SEARCHES = (
+    _COMMITS,
     Search(
         "recovery",
         recovery,
@@ -230,4 +238,6 @@ SEARCHES = (
         _SAFETY,
         runs=3,
     ),
+    odd_values(_COMMITS, 15, writes=("write",)),
+    long_runs(_COMMITS, 6, steady, times=5),
 )
