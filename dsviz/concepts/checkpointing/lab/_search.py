@@ -13,11 +13,12 @@ from dsviz.concepts.checkpointing.lab._cluster import (
     LATER,
     LENGTH,
     PERIOD,
+    Contents,
     Entry,
     Log,
     cluster,
 )
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Fault, Pause, PowerLoss
@@ -47,14 +48,18 @@ RESTARTS = FaultModel((Nodes(("op",), _STOPS, 20),), since=100, until=320)
 
 
 @lru_cache(maxsize=4)
-def contents(name: str, seed: int) -> tuple[Entry, ...]:
+def contents(
+    name: str, seed: int, length: int = 2 * LENGTH, odd: bool = False
+) -> tuple[Entry, ...]:
     """Return a log with equal records, keys that both logs have, and periods without records."""
     random = Random(f"{seed}/{name}")
     later = random.choice((0, 0, 15, max(LATER.values())))
     entries, both = [], Random(seed)
     keys = both.choice((("cat",), ("cat", "dog", name)))
     values = both.choice(((1, 7), (0, 0, 0, 1)))  # a record need not change a sum
-    for n in range(1, 2 * LENGTH // PERIOD):
+    if odd:
+        keys, values = ("", "1", "10"), (-1, 0, 1)
+    for n in range(1, length // PERIOD):
         end = PERIOD * n + later
         count = 0 if both.random() < 0.35 else random.choice((0, 1, 1, 4, 4))
         for at in sorted(random.choices(range(end - PERIOD + 1, end), k=count)):
@@ -63,20 +68,25 @@ def contents(name: str, seed: int) -> tuple[Entry, ...]:
     return tuple(entries)
 
 
-def recovery(classes: Classes, seed: int, over: float) -> Scenario:
+def recovery(classes: Classes, seed: int, over: float, contents: Contents = contents) -> Scenario:
     """Return a run that lasts until every barrier is due."""
     run = cluster(classes, 0, over)
     logs = {name: Log(entries=contents(name, seed)) for name in LATER}
     return replace(run, nodes={**run.nodes, **logs})
 
 
-_ALL = (
-    no_errors,
-    partial(rules.sums_are_exact, contents=contents),
-    partial(rules.told_is_kept, contents=contents),
-    rules.goes_on,
-)
+def _search(name: str, model: FaultModel, logs: Contents, runs: int = 0) -> Search:
+    """Return a search whose properties know what its logs hold."""
+    exact = partial(rules.sums_are_exact, contents=logs)
+    kept = partial(rules.told_is_kept, contents=logs)
+    properties = (no_errors, exact, kept, rules.goes_on)
+    return Search(name, partial(recovery, contents=logs), model, properties, runs)
+
+
 SEARCHES = (
-    Search("restarts", recovery, RESTARTS, _ALL, runs=480),
-    Search("recovery", recovery, MODEL, _ALL, runs=120),
+    _search("restarts", RESTARTS, contents, runs=480),
+    _search("recovery", MODEL, contents, runs=120),
+    odd_values(_search("restarts", RESTARTS, partial(contents, odd=True)), 30),
+    # The faults come just after barrier 100.
+    long_runs(_search("restarts", RESTARTS, partial(contents, length=10 * LENGTH)), 6, times=33),
 )

@@ -16,10 +16,19 @@ from dsviz.concepts.consensus.lab._properties import ELECTED, SAFETY
 from dsviz.concepts.consensus.lab._situations import ERASED, FIGURE8, LOGS, REPAIRS, RUNS
 from dsviz.concepts.consensus.lab._steps import CONFLICT, DEPOSED, LONGER_BUT_OLDER, TWO_CANDIDATES
 from dsviz.content._wording import feedback_text
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, starts
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+    starts,
+)
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Classes
-from dsviz.sim.faults import Crash
+from dsviz.sim.faults import Crash, Delay
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.open_loop import OpenLoop
@@ -62,10 +71,10 @@ def _servers(classes: Classes, end: float, **clients: Node) -> Scenario:
     return Scenario("three servers", nodes, end, Network(2.0))
 
 
-def _traffic(seed: int, until: float) -> Impatient:
+def _traffic(seed: int, until: float, gaps: tuple[int, ...] = (20, 35, 60)) -> Impatient:
     random = Random(seed)
     writes, favorite = random.choice((0.4, 0.7, 1.0, 1.0)), random.choice(("s1", "s1", "s2"))
-    times = [*range(65, int(until), random.choice((20, 35, 60)))]
+    times = [*range(65, int(until), random.choice(gaps))]
     times += [at + random.randint(1, 5) for at in times if random.random() < 0.2]  # these overlap
     requests = tuple(
         Op("write", "log", f"w{number}", favorite, at)
@@ -85,6 +94,14 @@ def logs(classes: Classes, seed: int, over: float) -> Scenario:
     """Return requests during the faults, and a read soon after them."""
     reader = App(operations=(Op("read", "log", to="s1", at=over + 60),), timeout=5000.0)
     return _servers(classes, over + 170, client=_traffic(seed, over), reader=reader)
+
+
+def steady(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return many requests, and an early write whose first attempt arrives after them all."""
+    run = logs(classes, seed, over)
+    app = App(operations=(Op("write", "log", "x", "s1", 80),), timeout=5000.0)
+    run = replace(run, nodes={**run.nodes, "client": _traffic(seed, 1250, (10,)), "app": app})
+    return run.branch(*(Delay(over - 80, "app", server, 79, 2) for server in SERVERS))
 
 
 def recovery(classes: Classes, seed: int, over: float) -> Scenario:
@@ -133,6 +150,15 @@ _SAFE = (*SAFETY, saves_what_it_confirms)
 _VOTES = (invariants.one_vote_per_term, invariants.leads_with_a_majority)
 #: Faults during the first election, which leave the servers with different votes.
 _EARLY = FaultModel((replace(MODEL.groups[1], longest=120),), until=70, timeouts=(100,))
+_LOGS = Search(
+    "logs",
+    logs,
+    MODEL,
+    _SAFE,
+    runs=130,
+    probes=("read",),
+    starts=(*starts(RUNS, CONFLICT, DEPOSED, *REPAIRS), *starts(FIGURE8, ERASED)),
+)
 SEARCHES = (
     Search(
         "first election",
@@ -143,15 +169,7 @@ SEARCHES = (
         starts=starts(replace(RUNS, cluster=bare_majority), TWO_CANDIDATES),
     ),
     Search("elections", elections, replace(MODEL, until=150), (*ELECTED[:-1], *_VOTES), runs=250),
-    Search(
-        "logs",
-        logs,
-        MODEL,
-        _SAFE,
-        runs=130,
-        probes=("read",),
-        starts=(*starts(RUNS, CONFLICT, DEPOSED, *REPAIRS), *starts(FIGURE8, ERASED)),
-    ),
+    _LOGS,
     Search(
         "recovery",
         recovery,
@@ -160,4 +178,6 @@ SEARCHES = (
         runs=70,
         starts=starts(replace(RUNS, cluster=recovery), *LOGS[1:4], LONGER_BUT_OLDER),
     ),
+    odd_values(_LOGS, 20, writes=("write",)),
+    long_runs(_LOGS, 6, steady, times=5),
 )

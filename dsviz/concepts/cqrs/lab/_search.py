@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.concepts.cqrs.lab._cluster import REPLAY, SETTLED, SHOWN, Customer, Operator, Visitor
 from dsviz.concepts.cqrs.lab._invariants import NEW, SHOPS
 from dsviz.concepts.cqrs.lab._search_properties import SAFETY, recovers, retries_are_answered
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, Fault, PowerLoss, Restart
 from dsviz.sim.network import Network
@@ -31,6 +32,8 @@ def _model(longest: int) -> FaultModel:
 
 
 SHORT, LONG = _model(60), _model(250)
+#: The part of the model that interrupts the read model's saves.
+RESTARTS = replace(SHORT, groups=(Nodes(("view",), ("Crash", "PowerLoss"), 20),))
 
 
 class Shopper(Customer):
@@ -127,10 +130,12 @@ def durability(classes: Classes, seed: int, over: float) -> Scenario:
     return _blackout(classes, random, clients, shops, rebuilds, off)
 
 
-def history(classes: Classes, seed: int, over: float) -> Scenario:
+def history(
+    classes: Classes, seed: int, over: float, counts: tuple[int, ...] = (25, 50, 90)
+) -> Scenario:
     """Return the same after so many orders that a memory of only the latest ones runs out."""
     random = Random(seed)
-    count, shops = random.choice((25, 50, 90)), random.sample(SHOPS, 2)
+    count, shops = random.choice(counts), random.sample(SHOPS, 2)
     off = over + 7 * count
     rebuilds = [random.randint(1, int(off) - 10)] * (random.random() < 0.5)
     clients = _regulars(random, shops, off + 5, count)
@@ -159,7 +164,28 @@ def recovery(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a run that goes quiet, because further orders would repair many mistakes."""
     random = Random(seed)
     shops, rebuilds = _draw(random)
-    clients = _buyers(random, shops, 0)
+    return _settling(classes, random, _buyers(random, shops, 0), shops, rebuilds, over)
+
+
+def rebuilding(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return the same with a rebuild of so few orders that faults reach each of its batches."""
+    random, clients = Random(seed), dict[str, Node]()
+    shops = random.sample(SHOPS, random.randint(1, 2))
+    for name in BUYERS:
+        numbers = range(random.randint(1, 3))
+        work = (Op("place_order", f"i{n}", f"{name}-{n}", random.choice(shops)) for n in numbers)
+        clients[name] = Shopper(operations=tuple(work), think=1)
+    return _settling(classes, random, clients, shops, [random.randint(10, 90)], over)
+
+
+def _settling(
+    classes: Classes,
+    random: Random,
+    clients: dict[str, Node],
+    shops: list[str],
+    rebuilds: list[int],
+    over: float,
+) -> Scenario:
     # After a lost or late ack, the replay only goes on with the shop's next order.
     last = [Op("place_order", "i9", f"c3-{shop}", shop, over + 5) for shop in shops if rebuilds]
     settled = over + SETTLED + (REPLAY + 45 if rebuilds else 5)  # the operator retries after 40 ms
@@ -172,8 +198,11 @@ def recovery(classes: Classes, seed: int, over: float) -> Scenario:
     return _system(classes, clients, looks, rebuilds, settled + 10)
 
 
+_HISTORY = Search("history", history, SHORT, SAFETY, runs=16)
 SEARCHES = (
     Search("durability", durability, SHORT, SAFETY, runs=220, probes=("read",)),
     Search("recovery", recovery, LONG, (*SAFETY, recovers, retries_are_answered), runs=150),
-    Search("history", history, SHORT, SAFETY, runs=16),
+    _HISTORY,
+    Search("rebuilds", rebuilding, RESTARTS, SAFETY, runs=150),
+    long_runs(_HISTORY, 6, partial(history, counts=(90,)), times=6, bursts=False),
 )

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from functools import partial
 from random import Random
 
 from dsviz.concepts.eventual_consistency.lab._cluster import SITES, Roams
 from dsviz.concepts.eventual_consistency.lab._invariants import WITHIN, replies_are_true
 from dsviz.concepts.eventual_consistency.lab._properties import sites_converge
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.sim.network import Network
@@ -23,19 +24,21 @@ MODEL = FaultModel(
 )
 
 
-def _shop(classes: Classes, seed: int, last_reads: float, end: float) -> Scenario:
+def _shop(classes: Classes, seed: int, last_reads: float, end: float, more: int = 0) -> Scenario:
     """Return changes to a few items, and a last read at each replica.
 
     The clients may all prefer one replica, whose numbers then reach two digits.
     """
     random = Random(seed)
     items = ("milk", "tea", "jam")[: random.randint(1, 3)]
+    items += tuple(f"item{n}" for n in range(more // 3))  # or later changes would hide any damage
     sites = (*SITES, *random.choice(SITES) * random.choice((0, 0, 9)))
     kinds = ("add", "add", "remove", *("read",) * random.randint(0, 3))
     nodes: dict[str, Node] = {}
     for name in ("cat", "dan", "fay")[: random.randint(1, 3)]:
         work = []
-        for at in sorted(random.sample(range(1, MODEL.until + 20), random.choice((3, 6, 10)))):
+        count = random.choice((3, 6, 10)) + more
+        for at in sorted(random.sample(range(1, MODEL.until + 20 + 7 * more), count)):
             kind = random.choice(kinds)
             item = None if kind == "read" else random.choice(items)
             work.append(Op(kind, "cart", item, random.choice(sites), at))
@@ -46,9 +49,9 @@ def _shop(classes: Classes, seed: int, last_reads: float, end: float) -> Scenari
     return Scenario("a crowded cart", nodes, end, Network(2.0))
 
 
-def changes(classes: Classes, seed: int, over: float) -> Scenario:
+def changes(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
     """Return a run that ends after two more rounds of gossip."""
-    return _shop(classes, seed, over + 50, over + 60)
+    return _shop(classes, seed, over + 50, over + 60, more)
 
 
 def convergence(classes: Classes, seed: int, over: float) -> Scenario:
@@ -59,7 +62,10 @@ def convergence(classes: Classes, seed: int, over: float) -> Scenario:
 
 
 _SAFETY = (no_errors, replies_are_true)
+_CHANGES = Search("changes", changes, MODEL, _SAFETY, runs=280)
 SEARCHES = (
-    Search("changes", changes, MODEL, _SAFETY, runs=280),
+    _CHANGES,
     Search("convergence", convergence, MODEL, (*_SAFETY, sites_converge), runs=25),
+    odd_values(_CHANGES, 30, writes=("add", "remove"), values=("", "a1", "a10")),
+    long_runs(_CHANGES, 6, partial(changes, more=120)),
 )

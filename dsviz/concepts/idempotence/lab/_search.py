@@ -17,9 +17,9 @@ from dsviz.concepts.idempotence.lab._cluster import (
     cluster,
 )
 from dsviz.concepts.idempotence.lab._properties import PROMISES
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.lab import Classes
-from dsviz.sim.faults import Fault
+from dsviz.sim.faults import Delay, Fault
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
 
@@ -34,6 +34,8 @@ MODEL = FaultModel(
     until=110,
     timeouts=(40, 50),
 )
+#: A long run has its faults only at the end, because no payment may be held up for longer.
+CLOSING = replace(MODEL, since=1400, until=1400 + MODEL.until)
 
 
 def _one_message(faults: Sequence[Fault]) -> bool:
@@ -69,6 +71,15 @@ def shop(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(run, nodes=nodes, duration=end + 10)
 
 
+def busy_shop(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return many purchases. A few early attempts arrive long after their retries."""
+    random, run = Random(f"{seed}/busy"), shop(classes, seed, over)
+    times = (*range(1, CLOSING.until, 12), over + 1)
+    buys = tuple(Op("buy", "", random.randint(1, 60), "app", at) for at in times)
+    run = replace(run, nodes={**run.nodes, "buyer": Buyer(operations=buys, timeout=5000.0)})
+    return run.branch(*(Delay(random.randint(300, 1200), "app", api, 100, 30) for api in APIS))
+
+
 class Insistent(Careless):
     """Retries at both servers, so that bad luck cannot leave a payment unfinished."""
 
@@ -80,7 +91,10 @@ class Insistent(Careless):
 
 
 _ALL = (*PROMISES, invariants.buyer_is_answered_once)
+_FAULTS = Search("faults", shop, MODEL, (*_ALL, invariants.reused_keys_fail), runs=500)
 SEARCHES = (
-    Search("faults", shop, MODEL, (*_ALL, invariants.reused_keys_fail), runs=500),
+    _FAULTS,
     Search("expiry", shop, EXPIRY, _ALL, runs=150),
+    odd_values(_FAULTS, 30, writes=("buy", "pay"), values=(0,)),
+    long_runs(replace(_FAULTS, model=CLOSING), 5, busy_shop, times=1, late=False),
 )

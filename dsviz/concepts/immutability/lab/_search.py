@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.concepts.immutability.lab._cluster import SETTLED, Reads, browsing
 from dsviz.concepts.immutability.lab._invariants import KEEP, LEASE
 from dsviz.concepts.immutability.lab._properties import PROMISES
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.lab import Classes
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
@@ -30,11 +31,12 @@ PINS = FaultModel(
 )
 
 
-def appends(classes: Classes, seed: int, over: float) -> Scenario:
+def appends(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
     """Return two clients that add items at about the same time, and one more after the faults."""
     random, nodes = Random(seed), dict[str, Node]()
     for client, writer in zip(("ann", "bob"), WRITERS, strict=True):
-        times = [*sorted(random.sample(range(1, MODEL.until), random.randint(1, 5))), over + 1]
+        during = random.sample(range(1, MODEL.until + 20 * more), random.randint(1, 5) + more)
+        times = [*sorted(during), over + 1]
         work = (Op("write", "list", f"{client[0]}{n}", writer, at) for n, at in enumerate(times))
         nodes[client] = Client(operations=tuple(work), timeout=PATIENCE)
         nodes[writer] = classes["Writer"]()
@@ -49,8 +51,13 @@ def pins(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(browsing(len(READERS), classes, seed, over), duration=over + LEASE + KEEP)
 
 
+_APPENDS = Search("appends", appends, MODEL, PROMISES, runs=500, waived=("goes on",))
+_PINS = Search("pins", pins, PINS, PROMISES[:2], runs=200)
 SEARCHES = (
-    Search("appends", appends, MODEL, PROMISES, runs=500, waived=("goes on",)),
+    _APPENDS,
     Search("recovery", appends, RECOVERY, PROMISES, runs=100),
-    Search("pins", pins, PINS, PROMISES[:2], runs=200),
+    _PINS,
+    odd_values(_APPENDS, 30, writes=("write",), values=("", "a", "a10")),
+    long_runs(_APPENDS, 8, partial(appends, more=60), times=20),
+    long_runs(_PINS, 6),
 )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import pairwise
 from random import Random
 
@@ -19,7 +20,16 @@ from dsviz.concepts.leader_follower_replication.lab._cluster import (
 )
 from dsviz.concepts.leader_follower_replication.lab._properties import JUDGED, goes_on
 from dsviz.concepts.leader_follower_replication.lab._situations import REELECTED, RUNS, STALE_ACK
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, starts
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+    starts,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Crash, Cut, Delay, Fault, Partition, PowerLoss, Restart
 from dsviz.sim.network import Network
@@ -118,10 +128,10 @@ def _epochs(
     return Restless(elections=tuple(zip(times[1:], voters[1:], strict=True))), writes, faults
 
 
-def epochs(classes: Classes, seed: int, over: float) -> Scenario:
-    """Return up to six short epochs, in which the logs diverge and are repaired."""
+def epochs(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
+    """Return up to six short epochs and `more`, in which the logs diverge and are repaired."""
     random = Random(seed)
-    ctl, writes, faults = _epochs(random, random.randint(2, 5), 40, PowerLoss)
+    ctl, writes, faults = _epochs(random, random.randint(2, 5) + more, 40, PowerLoss)
     times = [at for at, _ in ctl.elections]
     writes += [times[-1] + _LEADS + 3] * random.randrange(2)
     faults += _interruptions(random, writes)
@@ -136,6 +146,12 @@ def failovers(classes: Classes, seed: int, over: float) -> Scenario:
     times = range(random.randint(4, 20), int(over), random.choice((15, 25, 60)))
     writes = [at + ms for at in times[:20] for ms in range(random.choice((1, 1, 1, 3)))]
     return _inspecting(_cluster(classes, random, Chooses(), writes, over + 40), [over + 10])
+
+
+def steady(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a long stream of writes, and time for a last failover."""
+    run = _cluster(classes, Random(seed), Chooses(), range(10, 1000, 8), over + 140)
+    return _inspecting(run, [over + 10])
 
 
 def recovery(classes: Classes, seed: int, over: float) -> Scenario:
@@ -161,15 +177,20 @@ _DEEP = starts(
     replace(RUNS, cluster=inspected),
     *(replace(one, setting=None) for one in (STALE_ACK, REELECTED)),
 )
+_EPOCHS = Search("epochs", epochs, _model(_STOPS, 130, 70, 10, 45), DURABLE, runs=230)
+_FAILOVERS = Search(
+    "failovers",
+    failovers,
+    _model(_STOPS, 200, 350, 70, 110),
+    DURABLE,
+    runs=24,
+    starts=_DEEP,
+)
 SEARCHES = (
-    Search("epochs", epochs, _model(_STOPS, 130, 70, 10, 45), DURABLE, runs=230),
-    Search(
-        "failovers",
-        failovers,
-        _model(_STOPS, 200, 350, 70, 110),
-        DURABLE,
-        runs=24,
-        starts=_DEEP,
-    ),
+    _EPOCHS,
+    _FAILOVERS,
     Search("recovery", recovery, _model(("Crash",), 120, 200, 10, 70), (*SAFETY, goes_on), runs=30),
+    odd_values(_EPOCHS, 20, writes=("write",), values=("",)),
+    long_runs(_EPOCHS, 4, partial(epochs, more=14), times=6),
+    long_runs(_FAILOVERS, 6, steady, times=5, bursts=False),
 )

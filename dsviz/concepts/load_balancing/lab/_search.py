@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from functools import partial
 from random import Random
 
 from dsviz.concepts.load_balancing.lab._cluster import Server, Users
 from dsviz.concepts.load_balancing.lab._invariants import PATIENCE, REST, SERVERS, follows_the_rules
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, between, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Slow
@@ -24,10 +25,10 @@ MODEL = FaultModel(
 )
 
 
-def cluster(classes: Classes, seed: int, over: float) -> Scenario:
+def cluster(classes: Classes, seed: int, over: float, times: int = 1) -> Scenario:
     """Return light or heavy traffic, to servers of which any number fail fast or are slow."""
     random = Random(seed)
-    until, every = min(over, 300) + REST, random.choice((2, 4, 4, 8))
+    until, every = min(over, 300 * times) + REST, random.choice((2, 4, 4, 8))
     at, requests = 1.0, []
     while at < until:
         requests.append(Op("get", "page", to="lb", at=round(at, 2)))
@@ -36,7 +37,7 @@ def cluster(classes: Classes, seed: int, over: float) -> Scenario:
     nodes["lb"] = classes["Balancer"]()
     share = random.choice((0.0, 0.3, 0.6, 0.9))
     for name in SERVERS:
-        begin = random.randint(0, MODEL.until)
+        begin = random.randint(0, MODEL.until * times)
         lasts = random.choice((15, 60, 300)) if random.random() < share else 0
         nodes[name] = Server(ill=(begin, begin + lasts))
     slow = (Slow(name, random.choice((3, 8))) for name in SERVERS if random.random() < 0.1)
@@ -44,4 +45,8 @@ def cluster(classes: Classes, seed: int, over: float) -> Scenario:
     return Scenario("six servers", nodes, end, Network(0.5), tuple(slow))
 
 
-SEARCHES = (Search("faults", cluster, MODEL, (no_errors, follows_the_rules), runs=210),)
+_FAULTS = Search("faults", cluster, MODEL, (no_errors, follows_the_rules), runs=210)
+SEARCHES = (
+    _FAULTS,
+    long_runs(_FAULTS, 6, partial(cluster, times=TIMES)),
+)

@@ -14,7 +14,16 @@ from dsviz.concepts.quorum.lab._search_properties import (
     quorums_hold,
     retries_stop,
 )
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import (
+    PREFIXES,
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import WAITS, linearizable, no_errors
 from dsviz.sim.faults import ClockSkew, Crash, Cut, Delay, Fault, Partition, PowerLoss, Restart
@@ -44,7 +53,7 @@ def _values(random: Random, count: int) -> list[str]:
     """Return values in no order. Some runs repeat them, and include the empty string."""
     if random.random() < 0.3:
         return random.choices(("", "w1"), k=count)
-    return [f"w{number}" for number in random.sample(range(100), count)]
+    return [f"w{number}" for number in random.sample(range(max(100, count)), count)]
 
 
 def _work(random: Random, clients: int, each: int, keys: Sequence[str] = ()) -> Work:
@@ -174,10 +183,10 @@ def crowds(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(_audited(classes, 3, work, faults, end), network=Network(Uniform(0.5, 4)))
 
 
-def histories(classes: Classes, seed: int, over: float) -> Scenario:
+def histories(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
     """Return many requests in a row, so that counters and logs grow."""
     random, end = Random(seed), max(over, 400) + 20
-    work = _work(random, 2, random.randint(15, 45))
+    work = _work(random, 2, random.randint(15, 45) + more)
     work = {client: [replace(op, at=None) for op in ops] for client, ops in work.items()}
     return replace(_audited(classes, 3, work, [], end), network=Network(Uniform(0.5, 2)))
 
@@ -199,12 +208,18 @@ def outages(classes: Classes, seed: int, over: float) -> Scenario:
 
 
 SAFETY = (no_errors, quorums_hold, linearizable)
+_RACES = Search(
+    "three replicas", partial(races, 3), _model(3, 100, (1, 5, 20)), SAFETY, 190, ("read",)
+)
+_HISTORIES = Search("long histories", histories, _model(3, 60, (1,), until=400), SAFETY, 8)
 SEARCHES = (
-    Search("three replicas", partial(races, 3), _model(3, 100, (1, 5, 20)), SAFETY, 190, ("read",)),
+    _RACES,
     Search("five replicas", partial(races, 5), _model(5, 100, (1, 5, 20)), SAFETY, 100, ("read",)),
     Search("interrupted writes", recoveries, _model(3, 40, (5, 20)), SAFETY, 100, ("read",)),
     Search("many requests", crowds, _model(3, 60, (1,)), SAFETY, 6),
-    Search("long histories", histories, _model(3, 60, (1,), until=400), SAFETY, 8),
+    _HISTORIES,
     # Syncs are fast here, or the queue at a slow disk could make correct code miss the deadline.
     Search("outages", outages, _model(3, 600, (1,)), (*SAFETY, answers_in_time, retries_stop), 112),
+    odd_values(_RACES, 20, keys=PREFIXES),
+    long_runs(_HISTORIES, 6, partial(histories, more=70), times=3),
 )

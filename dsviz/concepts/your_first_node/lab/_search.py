@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.concepts.your_first_node.lab._cluster import WITHIN, User, shop
 from dsviz.concepts.your_first_node.lab._properties import JUDGED
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.lab import Classes
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
@@ -21,18 +22,22 @@ MODEL = FaultModel(_GROUPS, until=150, timeouts=(55,))
 OUTAGES = FaultModel((Links(between(("s1",), ("client",)), ("Cut",), 1500),), until=100)
 
 
-def cluster(classes: Classes, seed: int, over: float) -> Scenario:
-    """Return up to twelve sales, some of which overlap or have the same amount."""
+def cluster(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
+    """Return up to twelve sales and `more`, some of which overlap or have the same amount."""
     random = Random(seed)
-    times = sorted(random.choices(range(1, 150), k=random.randint(1, 12)))
+    times = sorted(random.choices(range(1, 150 + 9 * more), k=random.randint(1, 12) + more))
     sales = [Op("sale", "", random.choice((5, 5, 12, 30)), "client", at) for at in times]
     end = max(over, times[-1]) + WITHIN + random.choice((0, random.randint(0, 100)))
+    end += 4 * more  # an outage can leave a backlog, and each sale needs its syncs
     user = User(operations=(*sales, Op("read", "total", to="s1", at=end)), timeout=2 * end)
     run = shop((), 3, classes, seed, over)
     return replace(run, nodes={**run.nodes, "user": user}, duration=end + 10)
 
 
+_FAULTS = Search("faults", cluster, MODEL, JUDGED, runs=250)
 SEARCHES = (
-    Search("faults", cluster, MODEL, JUDGED, runs=250),
+    _FAULTS,
     Search("outages", cluster, OUTAGES, JUDGED, runs=12),
+    odd_values(_FAULTS, 30, writes=("sale",), values=(0,)),
+    long_runs(_FAULTS, 6, partial(cluster, more=140), bursts=False),
 )
