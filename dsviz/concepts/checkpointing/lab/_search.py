@@ -56,7 +56,7 @@ def contents(
     later = random.choice((0, 0, 15, max(LATER.values())))
     entries, both = [], Random(seed)
     keys = both.choice((("cat",), ("cat", "dog", name)))
-    values = both.choice(((1, 7), (0, 0, 0, 1)))  # a record need not change a sum
+    values: Sequence[int] = both.choice(((1, 7), (0, 0, 0, 1)))  # a record need not change a sum
     if odd:
         keys, values = ("", "1", "10"), (-1, 0, 1)
     for n in range(1, length // PERIOD):
