@@ -82,7 +82,7 @@ def _stranded(trace: Trace, at: float) -> bool:
     """Whether a member's join was lost while the coordinator still counted it as an owner.
 
     That follows an outdated `unknown` or a lost `leave`. Its heartbeats then look current, and the
-    lab does not ask members to repeat a join.
+    rules do not ask members to repeat a join, although `ConsumerBase` does.
     """
     arrived = {act.msg.id for act in acts(trace) if act.what == "got"}
     newest: dict[str, int] = {}

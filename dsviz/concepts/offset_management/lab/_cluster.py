@@ -69,7 +69,7 @@ class Log(Node):
                 self.reply(msg, "revoke", epoch=msg.epoch)
         elif msg.epoch != self.epoch:
             where = {"offset": self.committed, "first": there[0][0], "end": there[-1][0] + 1}
-            self.reply(msg, "assigned", epoch=self.epoch, **where)
+            self.reply(msg, "assigned", epoch=self.epoch, started=msg.started, **where)
         elif self.moving:
             self.reply(msg, "revoke", epoch=self.epoch)
         else:

@@ -22,8 +22,13 @@ REPORTED = "a missing offset is reported"
 
 @dataclass
 class Consumer:
-    """What one consumer has heard and done since it last started."""
+    """What one consumer has heard and done since it last started.
 
+    Rule 1 is not checked across restarts, because released notebooks did not say how to recognize
+    an `assigned` from before one. A consumer may accept or ignore such a message.
+    """
+
+    started: Any = None  # as its polls say
     epoch: int = 0
     revoked: set[Any] = field(default_factory=set)  # epochs
     released: set[Any] = field(default_factory=set)
@@ -42,7 +47,9 @@ class Consumer:
             self.epoch = msg.epoch
             if msg.offset is None:
                 self.lost.add(msg.first)
-                self.unreported = step
+                self.unreported = step if msg.started == self.started else None
+        elif step.sends("poll"):
+            self.started = step.field("started")
         elif step.receives("revoke") and msg.epoch == self.epoch:
             self.revoked.add(msg.epoch)
         elif step.receives("done"):
