@@ -4,13 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.concepts.caching.demos import APPS
 from dsviz.concepts.caching.lab._cluster import PRICES, RESPONSE_MS, STALE_MS, reads, shop, write
 from dsviz.concepts.caching.lab._properties import PROMISES
 from dsviz.concepts.caching.lab._situations import RELAY_FAULTS, RUNS
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, starts
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+    starts,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Crash, Cut, Delay, Fault, Pause, Reorder
 from dsviz.sim.node import Op
@@ -89,24 +99,26 @@ def relay_alone(classes: Classes, seed: int, over: float) -> Scenario:
     return shop(classes, work, over + STALE_MS + 150).branch(*lost, *slow)
 
 
-def recovery(classes: Classes, seed: int, over: float) -> Scenario:
+def recovery(classes: Classes, seed: int, over: float, is_long: bool = False) -> Scenario:
     """Return reads and writes of up to three keys, and last reads when nothing may be stale."""
     random = Random(seed)
     keys = list(PRICES)[: random.randint(1, 3)]
     work = _traffic(random, keys, MODEL.until, 25)
+    if is_long:  # the writes leave db time for the three queries that each of them may cause
+        times = range(2 * MODEL.until, int(over), 70)
+        work += [write(at, at, random.choice(keys), random.choice(APPS)) for at in times]
+        work += reads(range(MODEL.until, int(over), 23), " ".join(keys))
     work += reads([over + STALE_MS + 60 + n for n in range(len(keys))], " ".join(keys))
     return shop(classes, work, over + RESPONSE_MS + 70)
 
 
+_RECOVERY = Search(
+    "recovery", recovery, MODEL, PROMISES, runs=130, starts=starts(RUNS, *RELAY_FAULTS[:3])
+)
 SEARCHES = (
     Search("races", races, RACES, PROMISES, runs=480, probes=("read",)),
     Search("relay", relay_alone, RELAY, PROMISES, runs=130),
-    Search(
-        "recovery",
-        recovery,
-        MODEL,
-        PROMISES,
-        runs=130,
-        starts=starts(RUNS, *RELAY_FAULTS[:3]),
-    ),
+    _RECOVERY,
+    odd_values(_RECOVERY, 30, writes=("write",), values=("",)),  # prices are strings
+    long_runs(_RECOVERY, 5, partial(recovery, is_long=True), times=50),  # over 100 writes
 )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 from random import Random
 from typing import Any
 
@@ -30,7 +31,7 @@ from dsviz.concepts.consumer_groups.lab._search_properties import (
     OF_GROUP,
     OF_MEMBER,
 )
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, between, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, PowerLoss, Restart
 from dsviz.sim.node import Node, Op
@@ -144,7 +145,7 @@ def changes(classes: Classes, seed: int, over: float) -> Scenario:
     return _sized(classes, made, random.randint(1, random.choice((8, 26))))
 
 
-def coordinator(classes: Classes, seed: int, over: float) -> Scenario:
+def coordinator(classes: Classes, seed: int, over: float, times: int = 1) -> Scenario:
     """Return members that commit and change. The run either waits for them to settle, or ends
     with everybody joining again, which reveals the stored offsets."""
     random = Random(seed)
@@ -154,11 +155,11 @@ def coordinator(classes: Classes, seed: int, over: float) -> Scenario:
             gives_back=random.choice((0, 0, 200, 600)),
             greedy=random.random() < 0.3,
             pace=random.choice((900, 2000)),
-            rests=min(over, MODEL.until + SESSION),
+            rests=min(over, times * MODEL.until + SESSION),
         )
         for name in MEMBERS
     }
-    ops = _changes(random, list(MEMBERS), random.randint(0, 7))
+    ops = _changes(random, list(MEMBERS), random.randint(0, 7) + 13 * (times - 1))
     over = max(over, ops[-1].at or 0)
     outage = []
     if random.random() < 0.6:
@@ -195,10 +196,10 @@ def restarts(classes: Classes, seed: int, over: float) -> Scenario:
     return _sized(classes, made, random.choice((1, 1, 2, 3, 12)))
 
 
-def _plan(random: Random, faulty: bool) -> Iterator[Line]:
+def _plan(random: Random, faulty: bool, times: int = 1) -> Iterator[Line]:
     """Yield what a coordinator might say. Only after faults does a partition start over."""
     at, generation, held, unused = 20.0, 0, set[int](), set(range(6))
-    while at < AT_MEMBER.until:
+    while at < times * AT_MEMBER.until:
         generation += random.choice((1, 1, 4))
         free = sorted(set(range(4)) - held if faulty else unused)
         held |= set(random.sample(free, min(len(free), random.randint(0, 3 - len(held)))))
@@ -225,12 +226,12 @@ def _alone(classes: Classes, random: Random, plan: list[Line], end: float) -> Sc
     return scripted(classes, "changing partitions", end, plan, backlog=random.choice((2, 2, 6)))
 
 
-def member(classes: Classes, seed: int, over: float) -> Scenario:
+def member(classes: Classes, seed: int, over: float, times: int = 1) -> Scenario:
     """Return a member whose coordinator also repeats old messages."""
     random = Random(seed)
-    plan = list(_plan(random, faulty=True))
+    plan = list(_plan(random, faulty=True, times=times))
     again = [line for line in plan if random.random() < 0.3]
-    plan += [(at + random.randint(1, 1200), kind, fields) for at, kind, fields in again]
+    plan += [(at + random.randint(1, times * 1200), kind, fields) for at, kind, fields in again]
     last = max(over, *(line[0] for line in plan))
     return _alone(classes, random, plan, last + (AFTER if random.random() < 0.15 else 1100))
 
@@ -255,11 +256,15 @@ def group(classes: Classes, seed: int, over: float) -> Scenario:
     return _sized(classes, made, random.randint(2, 4))
 
 
+_MEMBER = Search("member", member, AT_MEMBER, OF_MEMBER, runs=110)
+_COORDINATOR = Search("coordinator", coordinator, MODEL, OF_COORDINATOR, runs=160)
 SEARCHES = (
-    Search("member", member, AT_MEMBER, OF_MEMBER, runs=110),
+    _MEMBER,
     Search("changes", changes, NO_FAULTS, (*OF_COORDINATOR, balanced, served), runs=60),
     Search("calm", calm, NO_FAULTS, (*OF_GROUP, goes_on, served), runs=25),
-    Search("coordinator", coordinator, MODEL, OF_COORDINATOR, runs=160),
+    _COORDINATOR,
     Search("restarts", restarts, AT_DISK, OF_COORDINATOR, runs=120),
     Search("group", group, MODEL, OF_GROUP, runs=20),
+    long_runs(_MEMBER, 4, partial(member, times=TIMES)),
+    long_runs(_COORDINATOR, 6, partial(coordinator, times=TIMES), bursts=False),
 )

@@ -51,15 +51,17 @@ class Map(Node):
 class Shuttle(Map):
     """A map that wants the bucket back soon after each move, so late messages meet new epochs."""
 
+    rests, until = 12, SHUTTLES  # ms
+
     def on_assign(self, msg: Message) -> None:
         before = self.epoch
         super().on_assign(msg)
         if self.epoch > before:
-            self.set_timer("turn", 12)
+            self.set_timer("turn", self.rests)
 
     def on_timer_turn(self) -> None:
         # A move is never called off, and the last one brings the bucket home.
-        if self.owner == self.wanted and (self.now < SHUTTLES or self.owner == "s2"):
+        if self.owner == self.wanted and (self.now < self.until or self.owner == "s2"):
             self.wanted = "s1" if self.owner == "s2" else "s2"
             self.send("mv", "order")
 

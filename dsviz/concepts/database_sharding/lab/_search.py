@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.concepts.database_sharding.lab._cluster import (
@@ -14,7 +15,7 @@ from dsviz.concepts.database_sharding.lab._cluster import (
     cluster,
 )
 from dsviz.concepts.database_sharding.lab._properties import JUDGED
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.lab import Classes
 from dsviz.sim.node import Client, Op
 from dsviz.sim.open_loop import OpenLoop
@@ -22,6 +23,7 @@ from dsviz.sim.scenario import Scenario
 
 SHARDS = ("s1", "s2")
 BEGIN = 250  # ms: a bucket that shuttles from then on moves several times
+LONG = 6  # a long run is so many times as long
 _LINK_FAULTS = ("Partition", "Cut", "Loss", "Delay", "Duplicate", "Reorder")
 MODEL = FaultModel(
     (
@@ -37,10 +39,12 @@ MODEL = FaultModel(
 )
 
 
-def moves(classes: Classes, seed: int, over: float) -> Scenario:
+def moves(classes: Classes, seed: int, over: float, is_long: bool = False) -> Scenario:
     """Return one move or many, with requests during them, and a last write and read."""
     random = Random(seed)
     times = sorted(random.sample(range(MODEL.since, MODEL.until + 30), random.choice((3, 8, 14))))
+    if is_long:
+        times += range(MODEL.until + 30, LONG * MODEL.until, 12)
     work = [
         Op("write", "bucket", f"w{number}", random.choice(ROUTERS), at)
         if random.random() < 0.7
@@ -57,7 +61,9 @@ def moves(classes: Classes, seed: int, over: float) -> Scenario:
     nodes["app"] = OpenLoop(operations=tuple(work), timeout=5000.0)
     order = Op("move", "bucket", "s2", "map", BEGIN + random.randrange(60))
     nodes["ops"] = OpenLoop(operations=(order,))
-    if random.random() < 0.7:
+    if is_long:  # without longer rests, every retry of a write could find the bucket frozen
+        nodes["map"] = Shuttle(rests=120, until=LONG * MODEL.until)
+    elif random.random() < 0.7:
         nodes["map"] = Shuttle()
     return replace(run, nodes=nodes, duration=calm + SOON + 20)
 
@@ -69,7 +75,10 @@ def placement(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(run, nodes={**run.nodes, "c": Client(operations=work, timeout=40.0)})
 
 
+_MOVES = Search("moves", moves, MODEL, JUDGED, runs=400, probes=("read",))
 SEARCHES = (
     Search("placement", placement, FaultModel((), until=0), JUDGED, runs=1),
-    Search("moves", moves, MODEL, JUDGED, runs=400, probes=("read",)),
+    _MOVES,
+    odd_values(_MOVES, 30, writes=("write",)),
+    long_runs(_MOVES, 8, partial(moves, is_long=True), times=LONG),
 )

@@ -8,7 +8,7 @@ from random import Random
 from dsviz.concepts.exactly_once.lab._cluster import LOGS, WITHIN, WORKERS, Worker, cluster
 from dsviz.concepts.exactly_once.lab._invariants import TOLD, follows_the_protocol
 from dsviz.concepts.exactly_once.lab._properties import LOG_PROMISES, NO_ERRORS, all_or_nothing
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.kit import promises
 from dsviz.grading.lab import Classes
 from dsviz.sim.node import Op
@@ -71,9 +71,17 @@ def recovery(classes: Classes, seed: int, over: float) -> Scenario:
     return _run(classes, seed, over, [over + 1], over + RECOVERY + 20)
 
 
+def steady(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return results until the faults are over, and time to resend all the markers after that."""
+    return _run(classes, seed, over, [*range(2 * MODEL.until, int(over), 40)], over + RECOVERY)
+
+
 _SAFETY = (NO_ERRORS, follows_the_protocol, *LOG_PROMISES[:-1])
 _ALL = (*_SAFETY, all_or_nothing, promises.goes_on(RECOVERY))
+_SAFE = Search("transactions", transactions, MODEL, _SAFETY, 640, ("read", "audit"), waived=(TOLD,))
 SEARCHES = (
-    Search("transactions", transactions, MODEL, _SAFETY, 640, ("read", "audit"), waived=(TOLD,)),
+    _SAFE,
     Search("recovery", recovery, MODEL, _ALL, runs=120),
+    odd_values(_SAFE, 30, writes=("write",)),
+    long_runs(_SAFE, 4, steady, times=50),  # over 100 epochs
 )

@@ -50,6 +50,6 @@ _BUSY = Search("busy", partial(cluster, (2, 3, 4)), MODEL, _SAFETY, runs=220, pr
 SEARCHES = (
     _STEADY,
     _BUSY,
-    odd_values(_STEADY, 40, writes=("put",), keys=PREFIXES),
+    odd_values(_STEADY, 120, writes=("put",), keys=PREFIXES),
     long_runs(_BUSY, 8, partial(cluster, (5, 7), extra_ms=14 * MODEL.until), times=15),
 )

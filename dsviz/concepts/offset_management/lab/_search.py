@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.concepts.offset_management.lab._cluster import (
@@ -16,7 +17,7 @@ from dsviz.concepts.offset_management.lab._cluster import (
 )
 from dsviz.concepts.offset_management.lab._invariants import CONSUMERS
 from dsviz.concepts.offset_management.lab._properties import JUDGED, goes_on
-from dsviz.grading._search import FaultModel, Links, Nodes, Search
+from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.sim.scenario import Scenario
 
@@ -31,20 +32,20 @@ MODEL = FaultModel(
 )
 
 
-def _group(classes: Classes, seed: int, until: float, end: float) -> Scenario:
-    """Return records that arrive `until` then, and up to three planned handovers."""
+def _group(classes: Classes, seed: int, until: float, end: float, times: int = 1) -> Scenario:
+    """Return records that arrive `until` then, and up to `3 * times` planned handovers."""
     random = Random(seed)
     is_new = random.random() < 0.3
-    moves = sorted(random.sample(range(10, MODEL.until + 40), random.randint(0, 3)))
+    moves = sorted(random.sample(range(10, times * MODEL.until + 40), times * random.randint(0, 3)))
     log = Log(records=written(seed, until, is_new), moves=tuple(moves))
     run = cluster("Consumer", CONSUMERS, classes, seed, 0)
     name = NEW_LOG if is_new else run.name
     return replace(run, name=name, nodes={**run.nodes, "log": log}, duration=end)
 
 
-def handovers(classes: Classes, seed: int, over: float) -> Scenario:
+def handovers(classes: Classes, seed: int, over: float, times: int = 1) -> Scenario:
     """Return a run that ends soon after the faults."""
-    return _group(classes, seed, over + 75, over + 75)
+    return _group(classes, seed, over + 75, over + 75, times)
 
 
 def recovery(classes: Classes, seed: int, over: float) -> Scenario:
@@ -53,7 +54,10 @@ def recovery(classes: Classes, seed: int, over: float) -> Scenario:
 
 
 _SAFETY = tuple(one for one in JUDGED if one is not goes_on)
+_HANDOVERS = Search("handovers", handovers, MODEL, _SAFETY, runs=250)
 SEARCHES = (
-    Search("handovers", handovers, MODEL, _SAFETY, runs=250),
+    _HANDOVERS,
     Search("recovery", recovery, MODEL, JUDGED, runs=80),
+    # These have no deadline, because an expired offset means processing the whole log again.
+    long_runs(_HANDOVERS, 8, partial(handovers, times=TIMES)),
 )

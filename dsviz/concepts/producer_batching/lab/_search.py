@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from random import Random
 
 from dsviz.check.verdict import Verdict
+from dsviz.concepts.producer_batching.lab._cluster import cluster as steady
 from dsviz.concepts.producer_batching.lab._cluster import few_records
 from dsviz.concepts.producer_batching.lab._invariants import RECOVERY
 from dsviz.concepts.producer_batching.lab._properties import (
@@ -18,7 +19,7 @@ from dsviz.concepts.producer_batching.lab._properties import (
 )
 from dsviz.concepts.producer_batching.lab._situations import EVERYTHING
 from dsviz.content._wording import feedback_text
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Duplicate, Fault
@@ -78,4 +79,9 @@ def nothing_is_left_behind(trace: Trace) -> Verdict:
     return Verdict(name, "ok", _TEXT["no-record-left"])
 
 
-SEARCHES = (Search("faults", cluster, MODEL, (*EVERYTHING, nothing_is_left_behind), runs=400),)
+_FAULTS = Search("faults", cluster, MODEL, (*EVERYTHING, nothing_is_left_behind), runs=400)
+SEARCHES = (
+    _FAULTS,
+    odd_values(_FAULTS, 30, writes=("write",)),
+    long_runs(_FAULTS, 6, steady, times=25, bursts=False),  # over 100 batches
+)

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from random import Random
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.rate_limiting.demos import GATEWAYS
 from dsviz.concepts.rate_limiting.lab import _properties as rules
 from dsviz.concepts.rate_limiting.lab._cluster import EVERY, MEASURED, SETTLE, ReservesOnly
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, between, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import ClockSkew, Crash, Delay, Fault, Loss, PowerLoss, Reorder, Restart
@@ -149,12 +150,12 @@ def handovers(classes: Classes, seed: int, over: float) -> Scenario:
     return run
 
 
-def recovery(classes: Classes, seed: int, over: float) -> Scenario:
+def recovery(classes: Classes, seed: int, over: float, times: int = 1) -> Scenario:
     """Return traffic that changes until the faults stop beginning, and is steady from then on."""
     random, end = Random(seed), over + SETTLE + MEASURED + 5
     busy, requests = random.sample(GATEWAYS, random.randint(1, 3)), {}
     for gateway in GATEWAYS:
-        last = MODEL.until - random.randint(1, EVERY)
+        last = times * MODEL.until - random.randint(1, EVERY)
         before = list[int](), [*range(last % 90, last, 90)], [*_bursts(random, 0, last)]
         requests[gateway] = [at for at in random.choice(before) if at < last]
         requests[gateway] += range(last, int(end), EVERY) if gateway in busy else ()
@@ -172,8 +173,14 @@ def admits_with_a_token(trace: Trace) -> Verdict:
 _ALWAYS = (no_errors, rules.shares_fit_the_limit, rules.reserve_is_available)
 _ALL = (*_ALWAYS, admits_with_a_token, rules.shares_follow_the_traffic)
 _GATEWAY = (no_errors, admits_with_a_token, rules.reserve_is_available)
+_BUCKET = Search("bucket", bucket, BUCKET, _GATEWAY, runs=350)
+_HANDOVERS = Search("handovers", handovers, HANDOVERS, _ALWAYS, runs=280)
+_RECOVERY = Search("recovery", recovery, MODEL, _ALL, runs=70)
 SEARCHES = (
-    Search("bucket", bucket, BUCKET, _GATEWAY, runs=350),
-    Search("handovers", handovers, HANDOVERS, _ALWAYS, runs=280),
-    Search("recovery", recovery, MODEL, _ALL, runs=70),
+    _BUCKET,
+    _HANDOVERS,
+    _RECOVERY,
+    long_runs(_BUCKET, 4),
+    long_runs(_HANDOVERS, 4),
+    long_runs(_RECOVERY, 4, partial(recovery, times=TIMES), late=False),  # one delay per link
 )

@@ -29,7 +29,9 @@ def _known_before(request: Request) -> list[str]:
 
 def posts_are_shown_once(trace: Trace) -> Verdict:
     """Check that a feed has only accepted posts, once each and as they were acknowledged."""
-    writes = {one.text: one for one in requests(trace) if one.text and not one.last.sends("fail")}
+    writes = {
+        one.text: one for one in requests(trace) if one.is_write and not one.last.sends("fail")
+    }
     for read in _reads(trace):
         texts = read.texts
         for timestamp, server, text in read.feed:
@@ -47,7 +49,7 @@ def posts_are_shown_once(trace: Trace) -> Verdict:
 
 def delivery_is_causal(trace: Trace) -> Verdict:
     """Check that a feed with a post also has what the post's server had before it."""
-    causes = {one.text: (one.server, _known_before(one)) for one in requests(trace) if one.text}
+    causes = {one.text: (one.server, _known_before(one)) for one in requests(trace) if one.is_write}
     for read in _reads(trace):
         texts = read.texts
         for text in texts:

@@ -39,6 +39,10 @@ class Request:
         return self.arrival.field("text")
 
     @property
+    def is_write(self) -> bool:
+        return self.text is not None
+
+    @property
     def timestamp(self) -> Any:
         return self.last.field("timestamp")
 
@@ -50,11 +54,11 @@ class Request:
     @property
     def texts(self) -> list[str]:
         """The posts that the response shows or acknowledges."""
-        return [self.text] if self.text else [text for _, _, text in self.feed]
+        return [self.text] if self.is_write else [text for _, _, text in self.feed]
 
     def violates(self, name: str, how: str) -> Verdict:
         """Return the verdict that the response violates a property."""
-        what = f"the post “{self.text}”" if self.text else "a read"
+        what = f"the post “{self.text}”" if self.is_write else "a read"
         said = f"at {self.last.time:,.0f} ms, server {self.server} answered {what} {how}"
         return self.last.violation(name, said)
 

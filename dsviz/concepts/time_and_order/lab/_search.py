@@ -4,12 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.concepts.time_and_order.lab._clock_properties import MAX_OFFSET
 from dsviz.concepts.time_and_order.lab._cluster import SERVERS, SETTLED, Script, post, reads
+from dsviz.concepts.time_and_order.lab._feed_properties import requests_are_answered
 from dsviz.concepts.time_and_order.lab._properties import CLOCKS, PROMISES
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import (
+    TIMES,
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import ClockSkew
 from dsviz.sim.scenario import Scenario
@@ -52,10 +63,11 @@ def clocks(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(script(classes, seed, over), faults=tuple(_skews(random, RESTARTS.until)))
 
 
-def chat(classes: Classes, seed: int, over: float) -> Scenario:
+def chat(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
     """Return a few posts, reads during the faults, and last reads when every post is due."""
     random = Random(seed)
     times = random.sample(range(1, MODEL.until + 40), random.randint(2, 8))
+    times += random.sample(range(1, 2 * TIMES * MODEL.until), more)
     work = [post(f"m{n}", random.choice(SERVERS), at) for n, at in enumerate(times, 1)]
     for at in random.sample(range(1, int(over) + 120), 8):
         work += reads(random.choice(SERVERS), at)
@@ -65,7 +77,14 @@ def chat(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(run, faults=tuple(_skews(random, MODEL.until)))
 
 
+_FEEDS = Search("feeds", chat, MODEL, PROMISES, runs=220, probes=("read",))
+# A server that catches up may sync each post, and keep a request waiting meanwhile.
+_PATIENT = replace(
+    _FEEDS, properties=tuple(one for one in PROMISES if one is not requests_are_answered)
+)
 SEARCHES = (
     Search("clocks", clocks, RESTARTS, CLOCKS, runs=180),
-    Search("feeds", chat, MODEL, PROMISES, runs=220, probes=("read",)),
+    _FEEDS,
+    odd_values(_FEEDS, 30, writes=("write",), values=("",)),
+    long_runs(_PATIENT, 5, partial(chat, more=120), times=2 * TIMES, bursts=False),
 )

@@ -65,5 +65,5 @@ SEARCHES = (
     Search("conflicts", cluster, FaultModel((), until=0), PROPERTIES, runs=120),
     _FAULTS,
     odd_values(_FAULTS, 30, writes=("write",), values=("",)),  # the table starts with zeros
-    long_runs(_FAULTS, 8, partial(cluster, times=TIMES)),
+    long_runs(_FAULTS, 16, partial(cluster, times=TIMES)),
 )

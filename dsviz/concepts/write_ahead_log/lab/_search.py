@@ -10,7 +10,7 @@ from random import Random
 from dsviz.concepts.write_ahead_log.lab._cluster import ACCOUNTS, FSYNC, HOP, SEGMENTS, bank
 from dsviz.concepts.write_ahead_log.lab._properties import RECOVERS, SETTLED, no_surprises
 from dsviz.concepts.write_ahead_log.lab._step_properties import detects_damage
-from dsviz.grading._search import FaultModel, Nodes, Search
+from dsviz.grading._search import FaultModel, Nodes, Search, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import BitRot, Crash, DiskFailure, Fault, PowerLoss, Restart
 from dsviz.sim.network import Network
@@ -44,6 +44,7 @@ def _bank(
     audits: Sequence[float],
     faults: Iterable[Fault],
     every: int,
+    amounts: tuple[int, int] = (1, 4),
 ) -> Scenario:
     """Return a bank. Its amounts are small, so that no account is overdrawn."""
     random = Random(f"{seed}/transfers")
@@ -51,7 +52,7 @@ def _bank(
     ops = []
     for at in sorted(times):
         source, target = random.sample(accounts, 2)
-        ops.append(Op("transfer", source, (target, random.randint(1, 4)), "db", at))
+        ops.append(Op("transfer", source, (target, random.randint(*amounts)), "db", at))
     made = bank(classes, "a bank", (), audits, faults, checkpoint_every=every, end=audits[-1] + 61)
     client = OpenLoop(operations=tuple(ops), timeout=SETTLED + 1)
     return replace(made, nodes={**made.nodes, "c1": client})
@@ -87,6 +88,14 @@ def stops(classes: Classes, seed: int, over: float, failing: bool) -> Scenario:
     return _bank(classes, seed, times, audits, (*faults, *_stop(random, stop)), every)
 
 
+def steady(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return one long segment or many short ones. Half of the transfers have the amount 0."""
+    random = Random(seed)
+    times = [at for start in range(50, int(over), 20) for at in _burst(random, start)]
+    every, stop = random.choice((100, 100, 10_000)), over + random.randint(20, 60)
+    return _bank(classes, seed, times, (stop + 50,), _stop(random, stop), every, amounts=(0, 1))
+
+
 def bit_rot(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a run in which a bit flips in a record, which a later record shows to be durable."""
     random = Random(seed)
@@ -118,9 +127,11 @@ def seals(classes: Classes, seed: int, over: float) -> Scenario:
     return Scenario("sealed records", nodes, 150.0, Network(HOP), (), (), FSYNC)
 
 
+_CRASHES = Search("crashes", partial(stops, failing=False), MODEL, RECOVERS, runs=270)
 SEARCHES = (
     Search("seals", seals, FaultModel((), until=0), (no_surprises, detects_damage), runs=6),
-    Search("crashes", partial(stops, failing=False), MODEL, RECOVERS, runs=270),
+    _CRASHES,
     Search("failed syncs", partial(stops, failing=True), MODEL, RECOVERS, runs=270),
     Search("bit rot", bit_rot, BEFORE_ROT, RECOVERS, runs=100),
+    long_runs(_CRASHES, 8, steady, times=16),
 )
