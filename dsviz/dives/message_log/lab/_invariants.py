@@ -120,6 +120,13 @@ def keeps_committed_records(trace: Trace) -> Verdict:
     return Verdict(KEPT, "ok", _TEXT["ok-no-broker-dropped"])
 
 
+def appends_of(trace: Trace, value: Any, until: float) -> tuple[int, ...]:
+    """Return the first three events that appended a value, since one copy may be truncated."""
+    stored = {row.cause for row in trace.select("write") if row.data == "log"}
+    asked = (row for row in trace.select("deliver", kind="produce") if row.time <= until)
+    return tuple(row.seq for row in asked if row.data.value == value and row.seq in stored)[:3]
+
+
 def _leader_logs(trace: Trace) -> dict[int, list[Any]]:
     """Return the values in the leader's log, by the id of each response that shows all of them."""
     ends: dict[int, dict[int, int]] = {}  # by fetch
@@ -177,7 +184,8 @@ def logs_are_sound(trace: Trace) -> Verdict:
             if sequence != newest.get(producer, 0) + 1:
                 said = f"at {time:,.0f} ms, {msg.src}'s log had {value} after "
                 said += f"{newest.get(producer, 0)} of {producer}'s records"
-                return Verdict("in order", "violated", said, time, (cause,))
+                events = appends_of(trace, value, time) or (cause,)
+                return Verdict("in order", "violated", said, time, events)
             newest[producer] = sequence
 
         for old, new in zip(longest, log[:length], strict=False):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
 from dsviz.content._wording import feedback_text
@@ -38,6 +40,17 @@ def nothing_is_lost(trace: Trace) -> Verdict:
             said += f", and {read.key} does not have it at the end of the run"
             return promises.broken(name, trace, said, op, read)
     return Verdict(name, "ok", _TEXT["ok-every-acknowledged-record"])
+
+
+def no_record_twice(trace: Trace) -> Verdict:
+    """Check for a duplicate, and point at its appends, which can be long before the read."""
+    verdict = promises.no_record_twice(trace)
+    if verdict.ok:
+        return verdict
+    [log] = (op.result for op in trace.history() if op.id in verdict.operations)
+    value = next(value for offset, value in enumerate(log) if value in log[:offset])
+    appends = invariants.appends_of(trace, value, verdict.at or trace.duration)
+    return replace(verdict, events=(*appends, *verdict.events))
 
 
 def readers_agree(trace: Trace) -> Verdict:
@@ -86,7 +99,7 @@ def goes_on(trace: Trace) -> Verdict:
 JUDGED = (
     no_errors,
     nothing_is_lost,
-    promises.no_record_twice,
+    no_record_twice,
     readers_agree,
     in_order,
     goes_on,

@@ -19,9 +19,19 @@ from dsviz.dives.message_log.lab._situations import (
     STARTING,
     TRUNCATED,
 )
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, starts
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+    starts,
+)
 from dsviz.grading.lab import Classes, Property
 from dsviz.sim.faults import Crash, Cut, Delay, Fault, PowerLoss, Restart
+from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
@@ -81,6 +91,14 @@ def safety(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(scenario, faults=(*_out_of_step(random, over, at), *crashes, *restarts))
 
 
+def long_log(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a `safety` run in which p1 sends 120 records, and then an early one again."""
+    scenario = safety(classes, seed, over)
+    ops = [Op("produce", "log", f"p1-{n}", "b1", n * over // 120) for n in range(1, 121)]
+    ops.append(replace(Random(seed).choice(ops[:3]), at=over + 45))
+    return scenario.with_nodes(p1=Producer(operations=tuple(ops), timeout=scenario.duration))
+
+
 def recovery(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a run that lasts until both deadlines. In some, nothing is sent after the faults."""
     random = Random(seed)
@@ -136,16 +154,17 @@ SAFETY = tuple(
 )
 LIVENESS = tuple(_unless(_cannot_recover_in_time, judge) for judge in _DEADLINES)
 _DEEP = (*FOLLOWING[3:], REELECTED, TRUNCATED, STARTING[1])
+_SAFETY = Search(
+    "safety",
+    safety,
+    MODEL,
+    SAFETY,
+    runs=130,
+    probes=("read",),
+    starts=starts(replace(RUNS, cluster=safety), *_DEEP),
+)
 SEARCHES = (
-    Search(
-        "safety",
-        safety,
-        MODEL,
-        SAFETY,
-        runs=130,
-        probes=("read",),
-        starts=starts(replace(RUNS, cluster=safety), *_DEEP),
-    ),
+    _SAFETY,
     Search(
         "recovery",
         recovery,
@@ -153,4 +172,6 @@ SEARCHES = (
         (*SAFETY, *LIVENESS),
         runs=35,
     ),
+    odd_values(_SAFETY, 30, writes=("produce",), values=("",)),  # the checks need distinct values
+    long_runs(_SAFETY, 6, long_log, times=5),
 )

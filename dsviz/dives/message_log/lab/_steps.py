@@ -13,6 +13,7 @@ from dsviz.dives.message_log.lab._properties import (
     JUDGED,
     goes_on,
     in_order,
+    no_record_twice,
     nothing_is_lost,
     readers_agree,
 )
@@ -37,7 +38,6 @@ from dsviz.dives.message_log.lab._step_properties import (
 )
 from dsviz.grading.kit import (
     Situation,
-    promises,
     step,
 )
 from dsviz.grading.lab import Check, Classes, Property
@@ -66,7 +66,7 @@ def _cut_off_followers(at: float, duration: float) -> list[Fault]:
     return [Cut("b1", follower, at, duration) for follower in BROKERS[1:]]
 
 
-STORING = (promises.no_record_twice, in_order, nothing_is_lost)
+STORING = (no_record_twice, in_order, nothing_is_lost)
 APPENDING = (*STORING, offsets_are_right, all_are_acknowledged)
 COMMITTING = (
     partial(invariants.reveals_only_what_is_safe, reads=False),

@@ -15,7 +15,7 @@ from dsviz.dives.ordering_service.lab._cluster import HOP, KNOWN
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
-from dsviz.trace import Trace
+from dsviz.trace import Message, Trace
 
 _TEXT = feedback_text(__file__)
 SEATS, LIMIT = 12, 120  # as the notebook gives them
@@ -45,12 +45,20 @@ def charges(trace: Trace) -> list[Noted]:
     return [Noted(row.time, *row.data.split()) for row in trace.select("log", "psp")]
 
 
+def _is_about(msg: Message, order: str) -> bool:
+    parts = msg.body.get("events", ()) if msg.src == "store" else (msg.body,)
+    return any(part.get("order") == order for part in parts)
+
+
 def _wrong(
     name: str, trace: Trace, order: str, sentence: str, at: float, label: str = ""
 ) -> Verdict:
     """Return a violation that shows at the time `at`, often long after the order was answered."""
     records = (row for row in trace.select("log") if row.node in ("store", "psp", "post"))
     causes = tuple(row.cause for row in records if row.time == at and order in row.data.split())
+    if not causes:  # nothing happens at a missed deadline, so show where the order got stuck
+        heard = (row for row in trace.select("deliver", until=at) if _is_about(row.data, order))
+        causes = tuple(row.seq for row in heard)[-3:]
     return Verdict(name, "violated", sentence, at, causes, label=label)
 
 

@@ -7,9 +7,21 @@ from dataclasses import replace
 from random import Random
 
 from dsviz.dives.ordering_service.lab._cluster import DESKS, Buyers, Wishes, cluster
-from dsviz.dives.ordering_service.lab._properties import BEFORE, LIMIT
-from dsviz.dives.ordering_service.lab._search_properties import EMAILS, PAYMENTS, SEATING
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.dives.ordering_service.lab._properties import BEFORE, LIMIT, money_is_right
+from dsviz.dives.ordering_service.lab._search_properties import (
+    EMAILS,
+    PAYMENTS,
+    SEATING,
+    mailed_once,
+)
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, Delay, Duplicate, Fault, Loss, Pause, PowerLoss, Reorder, Restart
 from dsviz.sim.node import Op
@@ -132,6 +144,17 @@ def restarts(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(_shop(classes, orders, over + 50), faults=tuple(faults))
 
 
+def long_sale(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return 110 orders and very late retries. Most holds expire, so seats are sold many times."""
+    random = Random(seed)
+    names = (f"o{4 * n + 2 * (random.random() < 0.1)}" for n in random.sample(range(300), 110))
+    orders = [
+        Op("order", "hall", one, random.choice(DESKS), 1 + 14 * n) for n, one in enumerate(names)
+    ]
+    orders += [replace(op, at=over + 30) for op in (*orders[:2], *random.sample(orders[2:], 4))]
+    return _shop(classes, orders, over + 300)
+
+
 def outages(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a few orders, and an outage between two programs that outlasts every deadline."""
     random = Random(seed)
@@ -143,10 +166,19 @@ def outages(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(shop, faults=cuts)
 
 
+# It leaves out the deadlines, which allow for a backlog of only a dozen orders.
+_SALE = Search(
+    "sale",
+    long_sale,
+    replace(_ALL, allows=_short_pauses),
+    (*SEATING, money_is_right, mailed_once),
+    runs=0,
+)
 SEARCHES = (
     Search("seats", seats, _SERVICE, SEATING, runs=50, probes=("order",)),
     Search("payments", payments, _SAGA, PAYMENTS, runs=90),
     Search("emails", emails, _MAILER, EMAILS, runs=45),
     Search("restarts", restarts, replace(_MAILER, since=150, until=330), EMAILS, runs=20),
     Search("outages", outages, _ALL, EMAILS, runs=45),
+    long_runs(_SALE, 6, times=8),
 )

@@ -101,7 +101,8 @@ def commands_are_answered(trace: Trace) -> Verdict:
     for row in trace.select("deliver", kind="change", until=trace.duration - SOON):
         if row.data.id not in answered:
             said = f"{row.node} was asked at {row.time:,.0f} ms to change {row.data.order} to "
-            return broken(name, trace, f"{said}{row.data.to}, and never answered ok", label=label)
+            said += f"{row.data.to}, and never answered ok"
+            return Verdict(name, "violated", said, trace.duration, (row.seq,), label=label)
     return Verdict(name, "ok", _TEXT["ok-every-command-answered"], label=label)
 
 

@@ -15,7 +15,16 @@ from dsviz.dives.replicated_database.lab._step_properties import (
     keeps_what_it_announced,
     primaries_are_elected,
 )
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, starts
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+    starts,
+)
 from dsviz.grading._search.runs import Start
 from dsviz.grading.kit import promises
 from dsviz.grading.lab import Classes
@@ -159,6 +168,17 @@ def failovers(classes: Classes, seed: int, over: float) -> Scenario:
     return _database(classes["Database"](), _clients(Random(seed), over + 40), over + 60)
 
 
+def long_wal(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return 120 writes with reads among them. The first ones come again after a failover."""
+    values = enumerate(Random(seed).sample(range(1000), 120))
+    ops = [Op("write", "log", f"w{value}", "a", 25 + 6 * n) for n, value in values]
+    ops += [replace(op, at=over + 170) for op in ops[:2]]
+    times = (*range(100, int(over), 150), over + 190)
+    ops += (Op("read", key, to="c", at=at) for at in times for key in ("own", "new"))
+    app = App(operations=_in_order(ops), timeout=5000.0)
+    return _database(classes["Database"](), {"app": app}, over + 210)
+
+
 def recovery(classes: Classes, seed: int, over: float) -> Scenario:
     """Return requests that have to succeed in the end. Often no write follows the faults."""
     random = Random(seed)
@@ -183,6 +203,7 @@ SAFETY = (
     keeps_what_it_announced,
 )
 _DEEP = starts(replace(RUNS, cluster=failovers), *KEPT, STALE, *READS)
+_FAILOVERS = Search("failovers", failovers, MODEL, SAFETY, runs=35, probes=("read",), starts=_DEEP)
 SEARCHES = (
     Search("bursts", bursts, FaultModel((), until=0), SAFETY, runs=1),
     Search("leases", leases, LEASES, SAFETY, runs=25),
@@ -195,6 +216,8 @@ SEARCHES = (
         runs=124,
         starts=(Start(elections, lambda seed: ()),),
     ),
-    Search("failovers", failovers, MODEL, SAFETY, runs=35, probes=("read",), starts=_DEEP),
+    _FAILOVERS,
     Search("recovery", recovery, MODEL, (*SAFETY, own.recovers), runs=30),
+    odd_values(_FAILOVERS, 30, writes=("write",)),
+    long_runs(_FAILOVERS, 6, long_wal, times=4, bursts=False),
 )

@@ -21,7 +21,16 @@ from dsviz.dives.sharded_store.lab._properties import (
     counts_are_right,
     goes_on,
 )
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import (
+    PREFIXES,
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes, Property
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Fault, Partition, PowerLoss, Restart
@@ -127,6 +136,13 @@ def busy(classes: Classes, seed: int, over: float) -> Scenario:
     return _shard(classes, random, adds, (), until + 700)
 
 
+def long_log(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return as many increments as `busy`, and time for a failover before the late duplicates."""
+    random = Random(seed)
+    adds = {"app": range(100, 4000, 900), "web": range(100, 4000, 35)}
+    return _shard(classes, random, adds, random.sample(range(1, int(over)), 4), over + FAILOVER)
+
+
 def placements(classes: Classes, seed: int, over: float) -> Scenario:
     """Return requests of many sizes. Each comes twice, to show state that outlives a request."""
     random = Random(seed)
@@ -154,10 +170,14 @@ SAFETY: tuple[Property, ...] = (
     invariants.changes_are_sound,
 )
 LIVE = (*SAFETY, leader_answers)
+_ODD_COUNTS = tuple(partial(counts_are_right, key=key) for key in PREFIXES[: len(KEYS)])
 PLACED = (no_errors, copies_have_their_place)
+_SPLITS = Search("splits", splits, MODEL, SAFETY, runs=85, probes=("get",))
 SEARCHES = (
     Search("placements", placements, FaultModel((), until=0), PLACED, runs=20),
-    Search("splits", splits, MODEL, SAFETY, runs=85, probes=("get",)),
+    _SPLITS,
     Search("recovery", recovery, MODEL, LIVE, runs=26),
     Search("busy", busy, FaultModel((replace(CLIENTS, longest=600),), until=600), LIVE, runs=2),
+    odd_values(replace(_SPLITS, properties=(no_errors, *_ODD_COUNTS)), 30, keys=PREFIXES),
+    long_runs(_SPLITS, 6, long_log, times=3),
 )

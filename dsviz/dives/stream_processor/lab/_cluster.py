@@ -21,16 +21,19 @@ SOURCES, WORKERS = ("s1", "s2"), ("w1", "w2")
 CARDS = {"c1": "w1", "c2": "w2", "c3": "w1", "c4": "w2"}  # which worker counts which card
 LIMIT = 250  # the transaction timeout, in ms
 WITHIN = 400  # ms from the last fault until every payment is counted
+PAYMENTS_END = 2000  # ms
 
 Payment = tuple[float, str, str]  # when it came (ms), its name, the card
 Written = tuple[float, Sequence[tuple[str, str, int]]]  # when (ms), and the results
 
 
 @cache
-def payments(source: str, seed: int) -> tuple[Payment, ...]:
+def payments(source: str, seed: int, until: int = PAYMENTS_END) -> tuple[Payment, ...]:
     """Return what comes to a source: a payment each 8 ms."""
     draw, cards, first = Random(f"{seed}/{source}"), [*CARDS], SOURCES.index(source)
-    return tuple((4.0 * i + 1, f"p{i}", draw.choice(cards)) for i in range(first + 2, 500, 2))
+    return tuple(
+        (4.0 * i + 1, f"p{i}", draw.choice(cards)) for i in range(first + 2, until // 4, 2)
+    )
 
 
 class Source(Node):

@@ -89,10 +89,11 @@ def saves_before_committing(trace: Trace) -> Verdict:
 def epochs_begin_once(trace: Trace) -> Verdict:
     """Check that a coordinator that has restarted announces only new epochs."""
     starts = [row.time for row in trace if row.what == "start" and row.node == "ctl"]
-    first: dict[Any, float] = {}
+    first: dict[Any, tuple[float, int]] = {}
     for sent, time, cause, msg in steps(trace, "restore"):
         epoch = msg.body.get("epoch")
-        if sent and any(first.setdefault(epoch, time) < at <= time for at in starts):
-            said = f"ctl began epoch {epoch} at {first[epoch]:,.0f} ms, and again at {time:,.0f} ms"
-            return Verdict(EPOCHS, "violated", f"{said} after a restart", time, (cause,))
+        if sent and any(first.setdefault(epoch, (time, cause))[0] < at <= time for at in starts):
+            began, earlier = first[epoch]
+            said = f"ctl began epoch {epoch} at {began:,.0f} ms, and again at {time:,.0f} ms"
+            return Verdict(EPOCHS, "violated", f"{said} after a restart", time, (earlier, cause))
     return Verdict(EPOCHS, "ok", _TEXT["ok-every-epoch-began"])

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.content._wording import feedback_text
+from dsviz.dives.lab_messages import steps
 from dsviz.dives.stream_processor.lab import _invariants, _step_properties
 from dsviz.dives.stream_processor.lab._cluster import LIMIT, SOURCES, Payment, payments
 from dsviz.grading.kit import Rule, promises
@@ -36,7 +38,8 @@ def counted_once(trace: Trace) -> Verdict:
             for key in (payment, (card, number)):
                 if key in seen:
                     said = f"a reader found {_twice(seen[key], line)}, at {read.return_ms:,.0f} ms"
-                    return promises.broken(name, trace, said, read)
+                    events = _writes_of(trace, seen[key], line)
+                    return _broken(name, trace, said, events, read)
                 seen[key] = line
     return Verdict(name, "ok", _TEXT["ok-readers-found-no"])
 
@@ -72,10 +75,10 @@ def all_are_counted(trace: Trace, log: Callable[[str, int], Sequence[Payment]]) 
         said, number = f"{payment}, which arrived at {at:,.0f} ms", numbers.get(payment)
         if number is None:
             said += f", is neither visible nor reported at {asked:,.0f} ms"
-            return promises.broken(name, trace, said, read)
+            return _broken(name, trace, said, _last_seen(trace, payment), read)
         if number > 1 and (card, number - 1) not in known:
             said += f", is counted as payment {number} of {card}, and there is no {number - 1}"
-            return promises.broken(name, trace, said, read)
+            return _broken(name, trace, said, _writes_of(trace, (payment, card, number)), read)
     return Verdict(name, "ok", _TEXT["ok-each-payment-counted"])
 
 
@@ -85,19 +88,57 @@ def lost_for_a_reason(trace: Trace) -> Verdict:
     name, reads = "lost for a reason", _reads(trace)
     written = _written(trace)
     visible = {line[0] for read in reads[-1:] for line in read.result}
-    for tx in _missing(trace):
+    for report in (one for one in steps(trace, "missing") if one.sent):
+        tx, events = report.msg.tx, [report.cause]
         said = f"ctl reported the results of {tx} as missing"
         if tx not in written:
-            return promises.broken(name, trace, f"{said}, but they were never written")
+            return _broken(name, trace, f"{said}, but they were never written", events)
         since, lines = written[tx]
         there = [line[0] for line in lines if line[0] in visible]
         if there:
-            return promises.broken(name, trace, f"{said}, but readers see {there[0]}", reads[-1])
+            return _broken(name, trace, f"{said}, but readers see {there[0]}", events, reads[-1])
         if last_fault(trace) + SOON < since + LIMIT:
             calm = f"and the last fault ended at {last_fault(trace):,.0f} ms"
             said += f"; they could have been committed until {since + LIMIT:,.0f} ms, {calm}"
-            return promises.broken(name, trace, said)
+            return _broken(name, trace, said, events)
     return Verdict(name, "ok", _TEXT["ok-every-reported-loss"])
+
+
+def _broken(
+    name: str, trace: Trace, said: str, events: Collection[int], *reads: Operation
+) -> Verdict:
+    """Return a violation at these events. None of the learner's handlers takes part in a read."""
+    verdict = promises.broken(name, trace, said, *reads)
+    ordered = tuple(row.seq for row in trace if row.seq in events)
+    return replace(verdict, events=ordered or verdict.events)
+
+
+def _writes_of(trace: Trace, *lines: Line) -> list[int]:
+    """Return the events that wrote these results, in transactions that ctl tried to commit."""
+    wanted = [tuple(line) for line in lines]
+    chosen = [msg.body.get("tx") for msg in sent(trace) if msg.kind == "commit"]
+    causes: dict[str, int] = {}
+    for row in trace.select("deliver", "out", "write"):
+        if row.data.tx in chosen and any(tuple(line) in wanted for line in row.data.results):
+            causes.setdefault(row.data.tx, row.cause)
+    return list(causes.values())[:2]
+
+
+def _last_seen(trace: Trace, payment: str) -> list[int]:
+    """Return where a payment stopped, in the earliest of the attempts that took it furthest."""
+    arrivals: list[int] = []
+    attempts: dict[str, dict[str, int]] = {}  # by transaction: the first message of each kind
+    for row in trace.select(("deliver", "drop")):
+        msg, tx = row.data, repr(row.data.body.get("tx"))
+        if msg.src in SOURCES and payment in dict(msg.body.get("payments", ())):
+            arrivals.append(row.seq)
+        elif tx in attempts or repr(payment) in repr(msg.body.get("results")):
+            seq = row.seq if row.what == "deliver" else row.cause
+            attempts.setdefault(tx, {}).setdefault(msg.kind, seq)
+    if attempts:
+        return list(max(attempts.values(), key=len).values())[-2:]
+    # If no source sent it, the job has been stuck since its last restore.
+    return arrivals[:1] or [one.cause for one in steps(trace, "restore") if one.sent][-1:]
 
 
 def _reads(trace: Trace) -> list[Operation]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from math import inf
 from random import Random
 
@@ -12,6 +13,7 @@ from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import steps
 from dsviz.dives.stream_processor.lab._cluster import (
     LIMIT,
+    PAYMENTS_END,
     SOURCES,
     WITHIN,
     WORKERS,
@@ -26,7 +28,15 @@ from dsviz.dives.stream_processor.lab._properties import (
     nothing_is_missing,
 )
 from dsviz.dives.stream_processor.lab._situations import COUNTS, DECIDES, LEFTOVERS, NIGHT, RUNS
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, starts
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    starts,
+)
 from dsviz.grading._search.model import ON_LINKS, end_of
 from dsviz.grading.kit import Situation
 from dsviz.grading.lab import Classes
@@ -40,6 +50,7 @@ _TEXT = feedback_text(__file__)
 
 TASKS = (*SOURCES, *WORKERS)
 BACKLOG = 450  # ms of failing commits, after which one commit per tick still meets rule 7
+LONG = 8000  # ms of payments in a long run
 LATENCY = 2  # ms that a commit takes at least
 
 
@@ -72,20 +83,24 @@ LATE = replace(
 RECOVERIES = FaultModel((*_CHECKPOINTS, _CTL, _COMMITS), until=200, timeouts=(40, 100))
 
 
-def _arrivals(source: str, seed: int) -> list[Payment]:
+def _arrivals(source: str, seed: int, until: int) -> list[Payment]:
     """Return a part of the usual payments, so that some transactions and states are empty."""
     random = Random(f"{seed}/rate")
     share, first = random.choice((1.0, 0.4, 0.25, 0.15)), random.choice((0, 0, 60, 130))
     random = Random(f"{seed}/{source}/kept")
-    return [one for one in payments(source, seed) if one[0] > first and random.random() < share]
+    return [
+        one for one in payments(source, seed, until) if one[0] > first and random.random() < share
+    ]
 
 
 class UnevenSource(Source):
     """A source of those payments."""
 
+    until = PAYMENTS_END
+
     def on_start(self) -> None:
         super().on_start()
-        self.entries = (*_arrivals(self.name, self.seed), (inf, "", ""))
+        self.entries = (*_arrivals(self.name, self.seed, self.until), (inf, "", ""))
 
     def on_timer_read(self) -> None:
         self.pass_on()
@@ -100,9 +115,9 @@ class UnevenSource(Source):
 
 
 @labeled("no payment is silently lost")
-def no_arrival_is_missing(trace: Trace) -> Verdict:
+def no_arrival_is_missing(trace: Trace, until: int = PAYMENTS_END) -> Verdict:
     """Check rule 3 for those payments."""
-    return all_are_counted(trace, _arrivals)
+    return all_are_counted(trace, partial(_arrivals, until=until))
 
 
 @labeled("only unavoidable losses are reported")
@@ -147,6 +162,12 @@ def job(classes: Classes, seed: int, over: float) -> Scenario:
     return scenario.with_nodes(reader=reader, **{one: UnevenSource(seed=seed) for one in SOURCES})
 
 
+def long_job(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a job of about a hundred checkpoints, with twice the usual time to recover."""
+    sources = dict.fromkeys(SOURCES, UnevenSource(seed=seed, until=LONG))
+    return job(classes, seed, over + WITHIN).with_nodes(**sources)
+
+
 def old_job(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a job whose epoch often has two digits, after quick restarts of the coordinator."""
     times = range(3, 3 + 3 * Random(seed).choice((0, 9, 9, 11)), 3)
@@ -182,7 +203,9 @@ _JOB = replace(RUNS, cluster=job)
 _RULES = tuple(no_arrival_is_missing if one is nothing_is_missing else one for one in RUNS.promises)
 _RULES += (reports_are_certain,)
 _SAFETY = tuple(one for one in _RULES if one not in (no_arrival_is_missing, lost_for_a_reason))
+_ALL_COUNTED = partial(no_arrival_is_missing, until=LONG)
 _LOSSY = Situation("", "", _lossy, after=(150, 340, 440))
+_RECOVERIES = Search("recoveries", shaky_job, RECOVERIES, _SAFETY, runs=35)
 SEARCHES = (
     Search(
         "commits",
@@ -201,5 +224,6 @@ SEARCHES = (
         starts=starts(_JOB, *COUNTS[1:], *DECIDES[:2], LEFTOVERS[1], NIGHT[2]),
     ),
     Search("late", old_job, LATE, _RULES, runs=12),
-    Search("recoveries", shaky_job, RECOVERIES, _SAFETY, runs=35),
+    _RECOVERIES,
+    long_runs(replace(_RECOVERIES, properties=(*_SAFETY, _ALL_COUNTED)), 6, long_job, times=35),
 )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
+from dataclasses import replace
 
 from dsviz.check.verdict import Verdict
 from dsviz.content._wording import feedback_text
@@ -33,6 +34,12 @@ def _between_barriers(trace: Trace, worker: str) -> list[dict[str, str]]:
     return [found[index] for index in range(min(passed.values()))]
 
 
+def _barrier(trace: Trace, worker: str, n: int) -> tuple[int, ...]:
+    """Return the event in which a worker got barrier `n` of epoch 1 from its second source."""
+    rows = trace.select("deliver", worker, "payments")
+    return tuple(row.seq for row in rows if (row.data.epoch, row.data.barrier) == (1, n))[-1:]
+
+
 def _sent(trace: Trace, node: str, kind: str) -> list[Step]:
     return [one for one in steps(trace, kind) if one.sent and one.msg.src == node]
 
@@ -50,7 +57,7 @@ def writes_each_result_once(trace: Trace) -> Verdict:
         for n, due in enumerate(_between_barriers(trace, worker), 1):
             if len(writes) < n:
                 said = f"{worker} received barrier {n}, but sent no “write” for it"
-                return Verdict(WRITES, "violated", said, trace.duration)
+                return Verdict(WRITES, "violated", said, trace.duration, _barrier(trace, worker, n))
             write = writes[n - 1]
             tx, names = write.msg.tx, [line[0] for line in write.msg.results]
             if tx in used:
@@ -71,7 +78,9 @@ def snapshots_match_barriers(trace: Trace) -> Verdict:
             counts.update(due.values())
             if len(snapshots) < n:
                 said = f"{worker} received barrier {n}, but sent no “snapshot” for it"
-                return Verdict(SNAPSHOTS, "violated", said, trace.duration)
+                replies = trace.select("deliver", worker, "written")[n - 1 : n]
+                events = (*_barrier(trace, worker, n), *(row.seq for row in replies))
+                return Verdict(SNAPSHOTS, "violated", said, trace.duration, events)
             step = snapshots[n - 1]
             msg = step.msg
             if (msg.dst, msg.epoch, msg.n) != ("ctl", 1, n):
@@ -90,7 +99,8 @@ def ids_are_unique(trace: Trace) -> Verdict:
         before = first.setdefault(write.msg.tx, write)
         if before.msg.results != write.msg.results:
             said = f"wrote {write.msg.tx}, but {before.msg.src} used that id for other results"
-            return _violated(IDS, write, f"{said} at {before.time:,.0f} ms")
+            verdict = _violated(IDS, write, f"{said} at {before.time:,.0f} ms")
+            return replace(verdict, events=(before.cause, write.cause))
     return Verdict(IDS, "ok", _TEXT["ok-each-transaction-own"])
 
 
@@ -98,7 +108,8 @@ def triggers_a_checkpoint(trace: Trace) -> Verdict:
     """Check that the coordinator begins an epoch, and triggers checkpoint 1 after the interval."""
     restores, triggers = _sent(trace, "ctl", "restore"), _sent(trace, "ctl", "trigger")
     if not restores:
-        return Verdict(STARTS, "violated", _TEXT["failed-ctl-never-sent"], trace.duration)
+        start = trace.select("start", "ctl")[0].seq
+        return Verdict(STARTS, "violated", _TEXT["failed-ctl-never-sent"], trace.duration, (start,))
     epoch = restores[0].msg.epoch
     if epoch < 1:
         return _violated(STARTS, restores[0], f"announced epoch {epoch}, which is not a new one")
@@ -106,7 +117,8 @@ def triggers_a_checkpoint(trace: Trace) -> Verdict:
         first = next((one for one in triggers if one.msg.dst == source), None)
         if first is None:
             said = f"ctl had sent no “trigger” to {source} by {trace.duration:,.0f} ms"
-            return Verdict(STARTS, "violated", said, trace.duration)
+            due = tuple(row.seq for row in trace.select("timer", "ctl", since=INTERVAL))[:1]
+            return Verdict(STARTS, "violated", said, trace.duration, due)
         if (first.msg.epoch, first.msg.n) != (epoch, 1):
             said = f"sent “trigger” with epoch={first.msg.epoch} and n={first.msg.n}"
             return _violated(STARTS, first, f"{said}, instead of epoch={epoch} and n=1")

@@ -111,6 +111,20 @@ class Impatient(Session):
             self.send(self.server, kind, **fields)
 
 
+class Echoing(Impatient):
+    """Its first requests reach every server once more at `echo_at`, as very late duplicates."""
+
+    echo_at = 0.0
+
+    def on_start(self) -> None:
+        super().on_start()
+        self.set_timer("echo", self.echo_at)
+
+    def on_timer_echo(self) -> None:
+        for kind, fields in self._sent[:3]:
+            self.broadcast(SERVERS, kind, **fields)
+
+
 class Crowd(OpenLoop):
     """Stands for many clients: it has a session for each key, and never retries."""
 

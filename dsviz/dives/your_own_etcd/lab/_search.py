@@ -13,7 +13,7 @@ from dsviz.concepts.consensus.lab._invariants import leads_with_a_majority
 from dsviz.concepts.consensus.lab._properties import somebody_leads
 from dsviz.content._wording import feedback_text
 from dsviz.dives.your_own_etcd.lab import _invariants as invariants
-from dsviz.dives.your_own_etcd.lab._clients import Crowd, Impatient, Session
+from dsviz.dives.your_own_etcd.lab._clients import Crowd, Echoing, Impatient, Session
 from dsviz.dives.your_own_etcd.lab._cluster import CROWD, NEVER, WITHIN
 from dsviz.dives.your_own_etcd.lab._properties import (
     NO_OP,
@@ -22,7 +22,16 @@ from dsviz.dives.your_own_etcd.lab._properties import (
     requests_are_answered,
 )
 from dsviz.dives.your_own_etcd.lab._raft_invariants import keeps_its_term, logs_are_consistent
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
+from dsviz.grading._search import (
+    PREFIXES,
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading._search.model import end_of
 from dsviz.grading._search.runs import Start
 from dsviz.grading.lab import Classes
@@ -139,6 +148,25 @@ def logs(classes: Classes, seed: int, over: float) -> Scenario:
     return _audited(servers, random, heir, MODEL.until + 20, over + 30, over)
 
 
+def long_log(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a session of 110 requests, and one that is idle while 110 others come and go."""
+    random, end = Random(seed), over + 200
+    nodes = _servers(classes, random, 0)
+    if random.random() < 0.5:  # a snapshot replaces the file, so its records would not pile up
+        nodes = dict.fromkeys(SERVERS, classes["Store"](snapshot_every=random.choice((50, NEVER))))
+    counting = tuple(Op("cas", "n", (i or None, i + 1), at=65) for i in range(110))
+    puts = tuple(Op("put", "x", i, at=65) for i in range(4))
+    for name, ops, keys in (("c1", counting, ("n",)), ("c2", puts, ("x", "a0", "a109"))):
+        reads = tuple(Op("get", key, at=end) for key in keys)
+        nodes[name] = Echoing(
+            operations=ops, last=reads, until=end, think=0.0, misses=0.02, echo_at=end - 20
+        )
+    crowd = tuple(Op("put", f"a{i}", i, "s1", 600 + 20 * (i // 10)) for i in range(110))
+    return Scenario(
+        "many sessions", nodes | {CROWD: Crowd(operations=crowd)}, end + 70, Network(2.0)
+    )
+
+
 def rejoins(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a server that is partitioned, is repaired, often by a new leader, and then leads."""
     random = Random(seed)
@@ -203,8 +231,10 @@ SAFETY = (
     invariants.names_the_leader,
     invariants.syncs_what_it_recovers,
 )
+_REQUESTS = Search("requests", requests, replace(GLITCHES, since=80, until=160), SAFETY, runs=12)
+_LOGS = Search("logs", logs, MODEL, SAFETY, runs=42)
 SEARCHES = (
-    Search("requests", requests, replace(GLITCHES, since=80, until=160), SAFETY, runs=12),
+    _REQUESTS,
     # These two workloads have faults of their own, and their starts add no others.
     Search(
         "elections",
@@ -217,6 +247,8 @@ SEARCHES = (
     Search(
         "rejoins", rejoins, GLITCHES, SAFETY, runs=50, starts=(Start(rejoins, lambda seed: ()),)
     ),
-    Search("logs", logs, MODEL, SAFETY, runs=42),
+    _LOGS,
     Search("recovery", recovery, MODEL, (*SAFETY, recovers), runs=28),
+    odd_values(_REQUESTS, 30, writes=("put",), values=("",), keys=PREFIXES),  # VALUES has 0
+    long_runs(_LOGS, 6, long_log, times=5, bursts=False),
 )

@@ -7,8 +7,9 @@ from dataclasses import replace
 from math import inf
 from random import Random
 
+from dsviz.check.verdict import Verdict
 from dsviz.grading._budgets import internal_messages
-from dsviz.grading._search import Links, Nodes, Search, between
+from dsviz.grading._search import Links, Nodes, Search, between, long_runs
 from dsviz.grading._search.model import ON_LINKS
 from dsviz.grading._search.runs import Cluster, Start
 from dsviz.grading.properties import no_errors
@@ -32,6 +33,7 @@ from dsviz.problems.chat.lab._workloads import (
     chat_of,
     few_chats,
     is_transcript,
+    long_chat,
     many_chats,
     phone_of,
     shown,
@@ -134,11 +136,16 @@ def phones_work_offline(trace: Trace) -> Violations:
             yield f"{what} had no “ok” by its deadline at {deadline:,.0f} ms", op
 
 
-@guarantee("phones talk only to servers")
-def phones_talk_only_to_servers(trace: Trace) -> Violations:
+def phones_talk_only_to_servers(trace: Trace) -> Verdict:
+    """A phone contacts neither db nor another phone."""
+    name = "phones talk only to servers"
     for one in internal_messages(trace):
         if one.src in PHONES and one.dst not in (*SERVERS, one.src):
-            yield (f"{one.src} sent “{one.kind}” to {one.dst}, but a phone reaches only servers",)
+            said = f"{one.src} sent “{one.kind}” to {one.dst}, but a phone reaches only servers"
+            rows = trace.select(("deliver", "drop", "flight"))
+            row = next(row for row in rows if row.data.id == one.id)
+            return Verdict(name, "violated", said, row.sent_at, (row.cause,))
+    return Verdict(name, "ok", "No violation was found in this run.")
 
 
 GUARANTEES = (
@@ -197,4 +204,13 @@ def _search(name: str, cluster: Cluster, runs: int) -> Search:
     return replace(usual, starts=(*usual.starts, *(Start(cluster, one) for one in faults)))
 
 
-SEARCHES = (_search("few chats", few_chats, 140), _search("many chats", many_chats, 180))
+_FEW = _search("few chats", few_chats, 140)
+SEARCHES = (
+    _FEW,
+    _search("many chats", many_chats, 180),
+    # With faults, the text allows only eight messages from each phone.
+    long_runs(_FEW, 4, times=5, bursts=False),
+    long_runs(
+        replace(_FEW, name="one chat", model=replace(MODEL, groups=())), 2, long_chat, bursts=False
+    ),
+)

@@ -67,8 +67,8 @@ def _chats(random: Random, groups: Groups) -> Chats:
     return {f"c{n}": members for n, members in enumerate(random.sample(groups, len(groups)), 1)}
 
 
-def _messages(random: Random) -> Iterator[tuple[str, str]]:
-    return ((f"m{n}", random.choice(TEXTS)) for n in random.sample(range(100, 1000), 40))
+def _messages(random: Random, count: int = 40) -> Iterator[tuple[str, str]]:
+    return ((f"m{n}", random.choice(TEXTS)) for n in random.sample(range(100, 1000), count))
 
 
 def _send(chat: str, phone: str, at: float, message: tuple[str, str]) -> Op:
@@ -109,6 +109,20 @@ def many_chats(classes: Classes, seed: int, over: float) -> Scenario:
     random = Random(seed)
     chats = _chats(random, SMALL_GROUPS * 10)
     return _bursts(classes, random, int(over), chats, random.sample(list(chats), 12))
+
+
+def long_chat(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return 120 messages at the pace of a busy evening, and then the first ones again."""
+    random, chats = Random(seed), {"c1": FEW_PHONES}
+    senders = random.choices(random.sample(FEW_PHONES, 3), (20, 1, 1), k=120)
+    planned = enumerate(zip(senders, _messages(random, len(senders)), strict=True))
+    ops = [_send("c1", phone, 1 + 27 * n, message) for n, (phone, message) in planned]
+    end = 27 * len(ops)
+    ops += [replace(op, at=end) for op in ops[:3]]
+    ops += [_read("c1", random.choice(FEW_PHONES), at) for at in range(300, end, 400)]
+    last = end + 2 * DELIVERY_MS
+    ops += _read_everything(chats, ops, last)
+    return _run(classes, chats, ChatUsers(operations=in_order(ops)), last + 15)
 
 
 def _bursts(

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 from reprlib import repr as brief
 
+from dsviz.grading._search import long_runs, odd_values
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -104,7 +106,13 @@ GUARANTEES = (
     requests_complete,
 )
 MODEL = fault_model(devices=DEVICES, servers=())
+_EVERYDAY = search("everyday", everyday, MODEL, GUARANTEES, runs=420)
 SEARCHES = (
-    search("everyday", everyday, MODEL, GUARANTEES, runs=420),
+    _EVERYDAY,
     search("shifting", shifting, MODEL, GUARANTEES, runs=80),
+    odd_values(_EVERYDAY, 25, cluster=partial(everyday, names=("0", "1", "01", "10", "11", "110"))),
+    # With a resent one, these are the 18 saves that the text allows.
+    long_runs(
+        _EVERYDAY, 8, partial(everyday, names=[str(n) for n in range(90, 107)]), bursts=False
+    ),
 )

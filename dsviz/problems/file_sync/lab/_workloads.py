@@ -100,10 +100,12 @@ def _run(classes: Classes, users: Editors, duration: float) -> Scenario:
     return cluster("file sync", {"users": users, **devices}, duration)
 
 
-def _small(classes: Classes, seed: int, end: int, edits: Sequence[str]) -> Scenario:
+def _small(
+    classes: Classes, seed: int, end: int, edits: Sequence[str], names: Sequence[str] = ()
+) -> Scenario:
     random = Random(seed)
     paths, ops, at = PATHS[: random.choice((1, 1, 2))], [], 1
-    versions = _versions(random, random.choice((4, 8, 12)))
+    versions = random.sample(names, len(names)) or _versions(random, random.choice((4, 8, 12)))
     while versions:
         path, device = random.choice(paths), random.choice(DEVICES)
         if at > 1 and random.random() < 0.8:
@@ -126,10 +128,13 @@ def _small(classes: Classes, seed: int, end: int, edits: Sequence[str]) -> Scena
     return _run(classes, users, last + RESPONSE_MS + 10)
 
 
-def everyday(classes: Classes, seed: int, over: float) -> Scenario:
-    """Return concurrent edits of all kinds, after which every device opens every file."""
+def everyday(classes: Classes, seed: int, over: float, names: Sequence[str] = ()) -> Scenario:
+    """Return concurrent edits of all kinds, after which every device opens every file.
+
+    The versions have these `names`, or else random ones.
+    """
     edits = (*["overwrite"] * 4, "copy", "append", "paste", "pad", "truncate", "clear", "keep")
-    return _small(classes, seed, int(over), edits)
+    return _small(classes, seed, int(over), edits, names)
 
 
 def shifting(classes: Classes, seed: int, over: float) -> Scenario:

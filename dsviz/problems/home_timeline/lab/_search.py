@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
+from dsviz.grading._search import long_runs, odd_values
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -17,7 +19,13 @@ from dsviz.problems._properties import (
     requests_complete,
     servers_have_no_disk,
 )
-from dsviz.problems.home_timeline.lab._workloads import PAGE, STALE_MS, friends, rising_star
+from dsviz.problems.home_timeline.lab._workloads import (
+    PAGE,
+    STALE_MS,
+    friends,
+    namesakes,
+    rising_star,
+)
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
 
@@ -40,7 +48,7 @@ def _omitted(trace: Trace) -> Iterator[tuple[Operation, Operation]]:
     posts = answered(trace, "post")
     for op in answered(trace, "timeline"):
         if _is_page(op.result):
-            oldest = min(op.result) if len(op.result) >= PAGE else 0
+            oldest = min(op.result) if len(op.result) >= PAGE else -1
             for post in posts:
                 if post.value > oldest and post.value not in op.result:
                     yield op, post
@@ -94,7 +102,10 @@ GUARANTEES = (
     requests_complete,
 )
 MODEL = fault_model()
+_FRIENDS = search("friends", friends, MODEL, GUARANTEES, runs=400)
 SEARCHES = (
-    search("friends", friends, MODEL, GUARANTEES, runs=400),
+    _FRIENDS,
     search("a rising star", rising_star, MODEL, GUARANTEES, runs=100),
+    odd_values(_FRIENDS, 30, cluster=partial(namesakes, 5)),
+    long_runs(_FRIENDS, 5, partial(namesakes, 120), bursts=False),
 )

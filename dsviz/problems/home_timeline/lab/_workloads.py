@@ -75,6 +75,17 @@ def friends(classes: Classes, seed: int, over: float) -> Scenario:
     return _small_run(classes, random, ops, users, end)
 
 
+def namesakes(posts: int, classes: Classes, seed: int, over: float) -> Scenario:
+    """Return names that begin with each other, and ids from 0. One account posts only the first."""
+    random, end = Random(seed), int(over)
+    users = random.sample(("u1", "u10", "u11", "u110"), 4)
+    ops = _follows(random, ((*pair, 1) for pair in random.sample(list(permutations(users, 2)), 5)))
+    authors = [users[0], *random.choices(users[1:], (20, 2, 1), k=posts - 1)]
+    for id, at in enumerate(sorted(random.sample(range(20, end + 20), posts))):
+        ops.append(Op("post", authors[id], id, random.choice(SERVERS), at))
+    return _small_run(classes, random, ops, users, end)
+
+
 def rising_star(classes: Classes, seed: int, over: float) -> Scenario:
     """Return an account that posts while it gains many followers, and one that has few."""
     random, end = Random(seed), max(int(over), 60)

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator
 from itertools import chain, pairwise
 from math import isfinite
 
+from dsviz.grading._search import long_runs, odd_values
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -20,7 +21,13 @@ from dsviz.problems._properties import (
     requests_complete,
     servers_have_no_disk,
 )
-from dsviz.problems.top_ten.lab._workloads import STALE_MS, few_tags, many_tags
+from dsviz.problems.top_ten.lab._workloads import (
+    STALE_MS,
+    few_tags,
+    many_batches,
+    many_tags,
+    odd_batches,
+)
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
 
@@ -106,7 +113,10 @@ GUARANTEES = (
     requests_complete,
 )
 MODEL = fault_model()
+_FEW = search("few tags", few_tags, MODEL, GUARANTEES, runs=380)
 SEARCHES = (
-    search("few tags", few_tags, MODEL, GUARANTEES, runs=380),
+    _FEW,
     search("many tags", many_tags, MODEL, GUARANTEES, runs=80),
+    odd_values(_FEW, 30, cluster=odd_batches),
+    long_runs(_FEW, 5, many_batches, bursts=False),
 )

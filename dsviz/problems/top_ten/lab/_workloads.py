@@ -51,9 +51,14 @@ def _flood(random: Random, batches: int) -> list[list[str]]:
 
 
 def _counts(
-    random: Random, batches: Iterable[list[str]], times: Iterable[int], hours: Sequence[int]
+    random: Random,
+    batches: Iterable[list[str]],
+    times: Iterable[int],
+    hours: Sequence[int],
+    first: int | None = None,
 ) -> list[Op]:
-    planned = enumerate(zip(batches, sorted(times), strict=True), random.randint(1, 500))
+    first = random.randint(1, 500) if first is None else first
+    planned = enumerate(zip(batches, sorted(times), strict=True), first)
     return [
         Op("count", str(id), (random.choice(hours), tuple(tags)), random.choice(SERVERS), at)
         for id, (tags, at) in planned
@@ -61,12 +66,17 @@ def _counts(
 
 
 def _small_run(
-    classes: Classes, random: Random, batches: list[list[str]], hours: Sequence[int], end: int
+    classes: Classes,
+    random: Random,
+    batches: list[list[str]],
+    hours: Sequence[int],
+    end: int,
+    first: int | None = None,
 ) -> Scenario:
     """Send the batches, some at nearly the same time and two of them twice."""
     moments = [random.randint(4, end) for _ in range(2 * len(batches) // 3)]
     times = [random.choice(moments) + random.randint(0, 5) for _ in batches]
-    ops = _counts(random, batches, times, hours)
+    ops = _counts(random, batches, times, hours, first)
     for op, at in ((ops[0], end), (ops[2], (ops[2].at or 0) + random.randint(0, 6))):
         ops.append(replace(op, to=random.choice(SERVERS), at=at))
     reads = (max(times) - 3, end + STALE_MS + 25, end + RESPONSE_MS)
@@ -84,6 +94,24 @@ def few_tags(classes: Classes, seed: int, over: float) -> Scenario:
         batches = [_zipf(random, tags, random.randint(2, 9)) for _ in range(count)]
     hours = random.choice(((hour,), (hour, hour + 3)))
     return _small_run(classes, random, batches, hours, max(int(over), 60))
+
+
+def odd_batches(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return empty and equal batches, with ids and hours from 0."""
+    random = Random(seed)
+    tags = _tags(random, 3)
+    batches = random.choices(([], tags[:1], tags, tags), k=12)
+    return _small_run(
+        classes, random, batches, random.sample((0, 1, 10, 11), 2), int(over), first=0
+    )
+
+
+def many_batches(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return 130 batches. The first is so large that the margin cannot hide its late duplicate."""
+    random = Random(seed)
+    tags, hours = _tags(random, 12), range(random.choice((1, 1, 3)))
+    batches = [tags[-1:] * BATCH, *(_zipf(random, tags, 2) for _ in range(129))]
+    return _small_run(classes, random, batches, hours, int(over), first=1)
 
 
 def _trickle(classes: Classes, random: Random, end: int) -> Scenario:

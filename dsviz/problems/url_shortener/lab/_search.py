@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from dsviz.grading._search import long_runs, odd_values
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -17,7 +18,13 @@ from dsviz.problems._properties import (
     requests_complete,
     servers_have_no_disk,
 )
-from dsviz.problems.url_shortener.lab._workloads import STALE_MS, everyday, is_code, viral
+from dsviz.problems.url_shortener.lab._workloads import (
+    STALE_MS,
+    everyday,
+    is_code,
+    many_links,
+    viral,
+)
 from dsviz.sim.faults import Crash
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
@@ -83,7 +90,12 @@ MODEL = replace(
     fault_model(),
     allows=lambda faults: sum(isinstance(one, Crash) for one in faults) <= MOST_CRASHES,
 )
+_EVERYDAY = search("everyday", everyday, MODEL, GUARANTEES, runs=550)
 SEARCHES = (
-    search("everyday", everyday, MODEL, GUARANTEES, runs=550),
+    _EVERYDAY,
     search("viral", viral, MODEL, GUARANTEES, runs=200),
+    odd_values(
+        _EVERYDAY, 20, keys=[f"example.com/{path}" for path in ("", "1", "10", "1/", "1:0")]
+    ),
+    long_runs(_EVERYDAY, 8, many_links, bursts=False),
 )

@@ -79,6 +79,19 @@ def everyday(classes: Classes, seed: int, over: float) -> Scenario:
     return on_servers(NAME, classes, LinkUsers(operations=in_order(ops)), end + RESPONSE_MS + 80)
 
 
+def many_links(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return the 60 links that the text allows. Some are deleted, and all are followed at last."""
+    random, end, ops = Random(seed), int(over), []
+    for number, url in enumerate(_urls(random, 60)):
+        at = random.randint(1, end)
+        deleted, *followed = (random.randint(at, end) + 20 for _ in range(3))
+        followed.append(end + RESPONSE_MS + 4 * number)
+        ops += _requests(random, "shorten", [(url, at)])
+        ops += _requests(random, "delete", [(url, deleted)] * (number % 3 == 0))
+        ops += _requests(random, "resolve", ((url, ms) for ms in followed))
+    return on_servers(NAME, classes, LinkUsers(operations=in_order(ops)), end + 2 * RESPONSE_MS)
+
+
 def viral(classes: Classes, seed: int, over: float) -> Scenario:
     """Return two links that are followed all the time, of which one is deleted."""
     random, end = Random(seed), int(over)

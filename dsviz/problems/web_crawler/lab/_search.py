@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from dsviz.check.verdict import Verdict
+from dsviz.grading._search import long_runs, odd_values
+from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -22,6 +24,7 @@ from dsviz.problems.web_crawler.lab._workloads import (
     HUGE,
     HUGE_CRAWL_MS,
     everyday,
+    odd_pages,
     skewed,
 )
 from dsviz.trace import Trace
@@ -41,21 +44,35 @@ def _violated(name: str, earlier: Fetch, later: Fetch, reason: str) -> Verdict:
     return Verdict(name, "violated", said, later.at, (earlier.event, later.event))
 
 
-@guarantee("every page is crawled")
-def every_page_is_crawled(trace: Trace) -> Violations:
+def _first_heard(trace: Trace, url: str) -> tuple[int, ...]:
+    """Return the event in which a server first got a URL, as a seed or as a link."""
+    for event in trace.select("deliver"):
+        msg = event.data
+        is_seed = (msg.src, msg.kind) == ("users", "crawl") and msg.url == url
+        if is_seed or (msg.src == "web" and "value" in msg.body and url in msg.value[1]):
+            return (event.seq,)
+    return ()
+
+
+def every_page_is_crawled(trace: Trace) -> Verdict:
     """If every seed and every link of a fetched page is fetched, so is every reachable page."""
+    name = "every page is crawled"
+    kept = Verdict(name, "ok", "No violation was found in this run.")
     if (deadline := _deadline(trace)) >= trace.duration:
-        return
+        return kept
     due = {link: f"{url} links to it" for url, (_, to) in served(trace).items() for link in to}
     due |= {op.key: "a user submitted it" for op in answered(trace, "crawl")}
     fetched = {fetch.url for fetch in fetches(trace) if fetch.at <= deadline}
     when = f"the deadline at {deadline:,.0f} ms"
     for url, reason in due.items():
         if url not in fetched:
-            yield (f"{url} was not fetched by {when}, although {reason}",)
+            said = f"{url} was not fetched by {when}, although {reason}"
+            return Verdict(name, "violated", said, trace.duration, _first_heard(trace, url))
     for op in answered(trace, "lookup"):
         if op.key in due and op.result is None and began(op) >= deadline:
-            yield f"{op.key} was fetched, but a lookup after {when} returned None", op
+            said = f"{op.key} was fetched, but a lookup after {when} returned None"
+            return broken(name, trace, said, op)
+    return kept
 
 
 @guarantee("lookups are correct")
@@ -108,7 +125,10 @@ GUARANTEES = (
     progress_is_kept,
 )
 MODEL = fault_model()
+_EVERYDAY = search("everyday", everyday, MODEL, GUARANTEES, runs=150)
 SEARCHES = (
-    search("everyday", everyday, MODEL, GUARANTEES, runs=150),
+    _EVERYDAY,
     search("skewed", skewed, MODEL, GUARANTEES, runs=150),
+    odd_values(_EVERYDAY, 15, cluster=odd_pages),
+    long_runs(_EVERYDAY, 5, times=5, bursts=False),  # the text allows more time, but no more pages
 )

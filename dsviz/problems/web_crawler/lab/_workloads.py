@@ -52,10 +52,9 @@ def _run(classes: Classes, random: Random, links: Links, users: Users, duration:
 
 
 def _small(
-    classes: Classes, random: Random, hosts: Sequence[str], deepest: int, end: int
+    classes: Classes, random: Random, urls: Sequence[str], deepest: int, end: int
 ) -> Scenario:
     """Most pages can be reached in only one way, so that a lost link or seed shows."""
-    urls = _urls(random, hosts)
     seeds = [(urls[0], 1), (urls[1], random.randint(1, 150)), (urls[-1], random.randint(1, end))]
     links: Links = {url: [] for url in urls}
     depth = dict.fromkeys(urls[:2], 0)
@@ -79,14 +78,28 @@ def _small(
 def everyday(classes: Classes, seed: int, over: float) -> Scenario:
     """Return nine pages on a few hosts, which are crawled during the faults."""
     random = Random(seed)
-    return _small(classes, random, random.choices(random.sample(HOSTS, 3), k=9), 3, int(over))
+    hosts = random.choices(random.sample(HOSTS, 3), k=9)
+    return _small(classes, random, _urls(random, hosts), 3, int(over))
+
+
+def odd_pages(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return URLs that begin with each other or share a path, and empty or equal titles."""
+    random = Random(seed)
+    urls = [f"{host}/{path}" for host in random.sample(HOSTS, 3) for path in (1, 10, 100)]
+    scenario = _small(classes, random, random.sample(urls, len(urls)), 3, int(over))
+    web = scenario.nodes["web"]
+    assert isinstance(web, Web)
+    pages = {
+        url: (random.choice(("", "Home", title)), to) for url, (title, to) in web.pages.items()
+    }
+    return scenario.with_nodes(web=Web(pages=pages))
 
 
 def skewed(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a backlog of pages on one host, so that servers compete for it."""
     random = Random(seed)
     hosts = [random.choice(HOSTS)] * 12
-    return _small(classes, random, hosts, 1, int(over))
+    return _small(classes, random, _urls(random, hosts), 1, int(over))
 
 
 def _measured(
