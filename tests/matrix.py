@@ -29,10 +29,13 @@ from hint_evidence import hint_evidence
 from labtools import CONCEPTS, answers, guided_labs
 from marked import result, solution
 
+from dsviz.errors import DsvizError
 from dsviz.grading._hint_fit import path_of
-from dsviz.grading.lab import Case, Check, Classes, Lab, Result
+from dsviz.grading.lab import _UNCHECKED, Case, Check, Classes, Lab, Result
 from dsviz.grading.run import Runner, Runs, Stopped, identity, judged, one_by_one
 from dsviz.grading.sandbox.judge import Host
+from dsviz.grading.sandbox.nursery import InfrastructureError
+from dsviz.grading.sandbox.stand_in import NotLoadedError
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import code_of
 
@@ -65,12 +68,17 @@ def _line(lab: Lab, kind: str, name: str, found: Result) -> Line:
 
 
 def refuses(
-    lab: Lab, check: Check, classes: Classes, runs: Runs, runner: Runner = one_by_one
+    lab: Lab,
+    check: Check,
+    classes: Classes,
+    runs: Runs,
+    runner: Runner = one_by_one,
+    ignored: str = "",
 ) -> bool:
     """Whether a check refuses these classes: as `run_check` does, without asking why."""
     judge = partial(judged, check, runs=runs)
     return any(
-        isinstance(result, Stopped) or not result[1].ok
+        isinstance(result, Stopped) or not (result[1].ok or result[1].check == ignored)
         for _, result in runner(judge, lab.cases(check, classes, hidden=True))
     )
 
@@ -210,7 +218,7 @@ def killed(mutant: Mutant, seeds: tuple[int, ...] = (1, 118)) -> str | None:
     with Host(mutant.code) as host:
         try:
             classes = host.classes(list(lab.classes))
-        except Exception as error:  # it cannot even be loaded
+        except NotLoadedError as error:  # it cannot even be loaded
             return type(error).__name__
         except Stopped as stopped:
             return str(stopped)
@@ -221,9 +229,11 @@ def killed(mutant: Mutant, seeds: tuple[int, ...] = (1, 118)) -> str | None:
         own = next((i for i, check in enumerate(steps) if check.step == mutant.cell), 0)
         for check in (*steps[own:], *paid(lab), *steps[:own]):
             try:
-                if refuses(lab, check, classes, runs, host.ahead):
+                if refuses(lab, check, classes, runs, host.ahead, ignored=_UNCHECKED):
                     return check.name
-            except Exception as error:
+            except InfrastructureError:
+                raise
+            except DsvizError as error:  # as for an option that the mutant lacks
                 return type(error).__name__
     return None
 

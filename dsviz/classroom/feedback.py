@@ -192,7 +192,7 @@ def _row(played: Sequence[Mark], mark: Mark, sentence: str) -> str:
     return (
         f'<li class="{kind}"><span class="sign" role="img" aria-label="{said}">{sign}</span>'
         f'<span class="name">{escape(mark.title)}</span>'
-        f'<span class="got">{mark.points} / {mark.max}</span>'
+        f'<span class="got">{mark._shown_points} / {mark.max}</span>'
         f'<span class="why">{why}</span></li>'
     )
 

@@ -50,7 +50,9 @@ def notebooks(folder: Path) -> Iterator[tuple[str, Path]]:
     yield from handed_in(folder)
 
 
-def task_of(student: str, path: Path, root: Path, secret: str | None) -> tuple[Task | Row, str]:
+def task_of(
+    student: str, path: Path, root: Path, secret: str | None, thorough: bool = False
+) -> tuple[Task | Row, str]:
     """Return what to grade, or a row for a file that cannot be, and the key of its result."""
     file = str(path.relative_to(root))
     content, named = b"", plain_name(path)
@@ -64,8 +66,11 @@ def task_of(student: str, path: Path, root: Path, secret: str | None) -> tuple[T
         return _refused(student, file, lab, said), _key(content, student, said)
     seeds = variant(submission.lab, secret, student).hidden_seeds if secret else None
     slug, written, version = submission.lab.slug, submission.written, version_of(submission.lab)
-    task = Task(student, file, slug, submission.cells, submission.notes, seeds, written, version)
-    return task, _key(content, slug, student, __version__, secret or "", "with evidence")
+    task = Task(
+        student, file, slug, submission.cells, submission.notes, seeds, written, version, thorough
+    )
+    kind = "thorough" if thorough else "with evidence"
+    return task, _key(content, slug, student, __version__, secret or "", kind)
 
 
 def _refused(student: str, file: str, lab: str, reason: str) -> Row:
@@ -97,6 +102,7 @@ def grade_folder(
     executor: Executor,
     secret: str | None = None,
     told: Told = lambda row: None,
+    thorough: bool = False,
 ) -> list[Row]:
     """Grade what was `found` below `root`; return the rows in order, and store all of it in `out`.
 
@@ -106,7 +112,7 @@ def grade_folder(
     rows: dict[int, Row] = {}
     waiting: dict[int, tuple[Task, str]] = {}
     for place, (student, path) in enumerate(found):
-        task, key = task_of(student, path, root, secret)
+        task, key = task_of(student, path, root, secret, thorough)
         done = stored(out, str(path.relative_to(root)), key)
         if done is None and isinstance(task, Task):
             waiting[place] = (task, key)

@@ -25,7 +25,7 @@ from nbgrader.preprocessors import (
     SaveAutoGrades,
 )
 from nbgrader.preprocessors.base import NbGraderPreprocessor
-from traitlets import Unicode
+from traitlets import Bool, Unicode
 
 from dsviz.classroom.course import secret_in
 from dsviz.classroom.feedback import framed, page
@@ -33,6 +33,7 @@ from dsviz.classroom.handed_in import SubmissionExporter
 from dsviz.classroom.resubmissions import ReleaseFeedback
 from dsviz.classroom.students import standing_for, submission_at
 from dsviz.errors import DsvizError
+from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Lab, Mark, table
 from dsviz.grading.release import STUB, ClearLabSolutions
@@ -46,6 +47,7 @@ class JudgeExecute(NbGraderPreprocessor):
     secret = Unicode(
         "", help="path to the course secret, which gives each student different hidden seeds"
     ).tag(config=True)
+    thorough = Bool(False, help="search ten times as long, for grades that count").tag(config=True)
 
     def preprocess(self, nb: Any, resources: dict) -> tuple[Any, dict]:
         """Mark a notebook. Raises `InfrastructureError` when it cannot be judged: try again."""
@@ -57,6 +59,8 @@ class JudgeExecute(NbGraderPreprocessor):
         if self.secret:
             lab = variant(handed_in[0].lab, secret_in(Path(self.secret)), about["student"])
             handed_in = [dataclasses.replace(submission, lab=lab) for submission in handed_in]
+        if self.thorough:
+            handed_in = [dataclasses.replace(one, lab=thorough_lab(one.lab)) for one in handed_in]
         # Of several notebooks the best one counts, as in the grades of `dsviz grade`.
         graded = [(grade(submission), submission) for submission in handed_in]
         result, submission = max(graded, key=lambda pair: pair[0].points)

@@ -13,6 +13,7 @@ from dsviz.classroom.evidence import evidence
 from dsviz.classroom.feedback import page
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_versions import in_version
+from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Result, lab_named
 from dsviz.grading.sandbox.nursery import InfrastructureError
@@ -32,6 +33,7 @@ class Task:
     seeds: tuple[int, ...] | None = None
     written: Written = field(default_factory=Written)
     version: int | None = None  # of the lab
+    thorough: bool = False
 
     def submission(self) -> Submission:
         """Return what the judge gets."""
@@ -39,6 +41,7 @@ class Task:
         lab = in_version(lab, self.version) if self.version else lab
         if self.seeds is not None:
             lab = dataclasses.replace(lab, hidden_seeds=self.seeds)
+        lab = thorough_lab(lab) if self.thorough else lab
         return Submission(lab, dict(self.cells), self.notes, written=self.written)
 
 

@@ -252,6 +252,9 @@ def _parser() -> argparse.ArgumentParser:
             "code, and a key; needs --secret",
     )  # fmt: skip
     grade.add_argument(
+        "--thorough", action="store_true", help="search ten times as long, for grades that count"
+    )
+    grade.add_argument(
         "--by-folder", action="store_true", help="take each top-level folder for one student"
     )
     grade.add_argument(
@@ -455,7 +458,7 @@ def _grade(args: argparse.Namespace) -> int:
 
         return grade_folders(
             args.paths, args.out, args.executor, args.jobs, args.secret, args.lab, args.json,
-            args.roster, args.column, args.by_folder, args.groups, args.questions,
+            args.roster, args.column, args.by_folder, args.groups, args.questions, args.thorough,
         )  # fmt: skip
     if args.questions:
         raise DsvizError("--questions needs a folder or zip with the submissions of a class")
@@ -467,11 +470,11 @@ def _grade(args: argparse.Namespace) -> int:
         from dsviz.commands.grade import grade_for_gradescope
 
         return grade_for_gradescope(
-            args.paths[0], args.gradescope, args.lab, args.secret, args.student
+            args.paths[0], args.gradescope, args.lab, args.secret, args.student, args.thorough
         )
     from dsviz.commands.grade import grade_file
 
-    return grade_file(args.paths[0], args.json, args.html, args.secret, args.student)
+    return grade_file(args.paths[0], args.json, args.html, args.secret, args.student, args.thorough)
 
 
 def _classroom(args: argparse.Namespace) -> int:

@@ -24,6 +24,7 @@ from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import notebooks_in, submission_at
 from dsviz.classroom.work import Task, graded, not_graded
 from dsviz.errors import DsvizError
+from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Result, table
 from dsviz.grading.sandbox._threads import NO_ISOLATION, practice_nursery
@@ -37,6 +38,7 @@ def grade_file(
     html: Path | None = None,
     secret: Path | None = None,
     student: str = "",
+    thorough: bool = False,
 ) -> int:
     """Grade one notebook and print the result; return the exit status.
 
@@ -51,6 +53,8 @@ def grade_file(
         if secret is not None:
             lab = variant(submission.lab, secret_in(secret), student)
             submission = dataclasses.replace(submission, lab=lab)
+        if thorough:
+            submission = dataclasses.replace(submission, lab=thorough_lab(submission.lab))
         progress = _progress if sys.stderr.isatty() else None
         result = grade(submission, progress, _start=practice_nursery)
     except DsvizError as error:
@@ -125,6 +129,7 @@ def grade_folders(
     by_folder: bool = False,
     groups: Path | None = None,
     questions: bool = False,
+    thorough: bool = False,
 ) -> int:
     """Grade folders of submissions into `out`; return 0, or 1 when something got no mark or has no
     place in the `roster`.
@@ -164,7 +169,7 @@ def grade_folders(
     try:
         with bar, executor_of(where, jobs) as executor:
             work = [(entry.submitter.label, entry.path) for entry in entries]
-            rows = grade_folder(work, base, out, executor, key, tell)
+            rows = grade_folder(work, base, out, executor, key, tell, thorough)
             if questions and key is not None:
                 bar.close()
                 sheets = write_sheets(rows, base, out, executor, key)
@@ -209,14 +214,19 @@ def _of_lab(root: Path, given: list[Entry], lab: str | None) -> list[Entry]:
 
 
 def grade_for_gradescope(
-    path: Path, results: Path, lab: str | None, secret: Path | None, student: str
+    path: Path,
+    results: Path,
+    lab: str | None,
+    secret: Path | None,
+    student: str,
+    thorough: bool = False,
 ) -> int:
     """Grade one student's notebook or folder, and write Gradescope's `results`; return 0 or 2."""
     _require_sandbox()
     key = None if secret is None else secret_in(secret)
     rows = []
     for file in notebooks_in(path):
-        task, _ = task_of(student, file, path.parent, key)
+        task, _ = task_of(student, file, path.parent, key, thorough)
         found = task.lab if isinstance(task, Task) else task["lab"]
         if lab and found not in (lab, ""):
             rows.append(not_graded(f"this notebook is for {found}, not for {lab}"))
@@ -244,11 +254,13 @@ def summary(rows: Sequence[Row], out: Path) -> str:
     counts = Counter(row["status"] for row in rows)
     told = ", ".join(f"{count} {status}" for status, count in counts.items())
     without = dict.fromkeys(row["student"] for row in rows if row["status"] == "not graded")
+    unclear = dict.fromkeys(row["student"] for row in rows if row.get("needs_review"))
     levels = {row["isolation"] for row in rows if row["isolation"]}
     lines += [
         "",
         f"{len(rows)} notebooks: {told}.",
         *([f"Not graded yet: {', '.join(without)}."] if without else []),
+        *([f"Review these grades by hand: {', '.join(unclear)}."] if unclear else []),
         f"Grades: {out / 'grades.csv'}; details: {out / 'marks.csv'}; "
         f"feedback pages: {out / 'feedback'}",
     ]

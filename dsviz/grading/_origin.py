@@ -59,7 +59,9 @@ class _Search:
 
     def origin(self) -> _Origin:
         """Return the most specific origin that an experiment confirms, or an empty one."""
-        found = chain(self._lost_writes(), self._late(), self._restarts(), self._lost_messages())
+        found = chain(
+            self._lost_writes(), self._late(), self._only_restart(), self._lost_messages()
+        )
         return next(found, _Origin())
 
     def _with(self, fault: Fault, instead: tuple[Fault, ...]) -> Verdict | None:
@@ -111,6 +113,17 @@ class _Search:
                     (cause,),
                 )
 
+    def _only_restart(self) -> Iterator[_Origin]:
+        """Of several restarts that the failure needs, some may only set the stage."""
+        found = list(self._restarts())
+        yield from found if len(found) == 1 else ()
+
+    def _takes_part(self, node: str, since: float) -> bool:
+        """Whether something that a node did from then on may have led to the violation."""
+        leading = _ancestors(self._trace, self._verdict.events)
+        rows = [row for row in self._rows if row.seq in leading and row.node in self._own]
+        return not rows or any(row.node == node and row.time >= since for row in rows)
+
     def _restarts(self) -> Iterator[_Origin]:
         """The run passes if a node is unreachable for the same time, but keeps its memory."""
         for fault, node, rows, rest in self._stops():
@@ -119,13 +132,16 @@ class _Search:
             wrote = any(row.what == "write" and row.time <= at for row in rows)
             if start is None or (wrote and self._several):  # another fault may say more
                 continue
+            if wrote and not self._takes_part(node, start.time):
+                continue
             down = start.time - at
-            if self._passes(fault, Pause(node, at, down), Partition(node, (), at, down), *rest):
+            away = Pause(node, at, down), Partition(node, (), at, down)
+            if self._passes(fault, *rest) and self._passes(fault, *away, *rest):
                 how = "crashed" if isinstance(fault, Crash) else "lost power"
                 yield _Origin(
                     f"{node} {how} at {at:,.0f} ms, and restarted at {start.time:,.0f} ms"
                     f"{self._in(start.seq)} with "
-                    f"{'only what was' if wrote else 'nothing'} on its disk.",
+                    f"{'only what was on its disk' if wrote else 'an empty memory'}.",
                     (start.seq,),
                 )
 

@@ -81,7 +81,8 @@ def unwritten(guide: Guide, classes: Iterable[type]) -> tuple[str, str] | None:
         for owner in cls.__mro__
         if (step := guide.step_of(owner.__name__))
         for name, function in _functions(owner)
-        if getattr(cls, name) is function and "NotImplementedError" in function.__code__.co_names
+        if getattr(cls, name) is function
+        and "NotImplementedError" in unwrap(function).__code__.co_names
     ]
     return min(found)[2:] if found else None
 

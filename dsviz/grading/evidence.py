@@ -5,6 +5,7 @@ None of this needs a reference solution, and none of it says who is to blame.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator
 
 from dsviz.check.verdict import Verdict
@@ -22,6 +23,7 @@ SENT = ("deliver", "drop", "flight")
 MOST_EVENTS = 6
 CHAIN = 3  # of the student's handlers before each event that a verdict points at
 MOST_FIELDS = 5
+_WIDEST = 60  # characters of a field's value
 
 
 def faults_in_words(trace: Trace) -> tuple[str, ...]:
@@ -109,7 +111,11 @@ def _ancestors(trace: Trace, events: Collection[int]) -> set[int]:
 def _last_active(trace: Trace, verdict: Verdict, handled: dict[int, Row]) -> set[int]:
     """Return the last event of each kind before a violation that points at no event."""
     until = trace.duration if verdict.at is None else verdict.at
-    return {*{(r.node, _handler(r)): seq for seq, r in handled.items() if r.time <= until}.values()}
+    before = [row for row in handled.values() if row.time <= until]
+    named = set(re.findall(r"[\w-]+", verdict.sentence))
+    rows = [row for row in before if row.node in named] or before
+    rows = [row for row in rows if row.time > 0] or rows
+    return {*{(row.node, _handler(row)): row.seq for row in rows}.values()}
 
 
 def _event(trace: Trace, row: Row, kind: str, outline: Outline) -> str:
@@ -152,6 +158,15 @@ def _place(method: Method, line: int) -> str:
     return f"the given {method}" if method.cell == "given" else f"{method} (line {line})"
 
 
+def _value(value: object) -> str:
+    """Shorten a long value between its items, so that what is left can still be read."""
+    text = shown(value, 10_000)
+    if len(text) <= _WIDEST:
+        return text
+    head = text[:_WIDEST].rpartition(", ")[0]
+    return f"{head}, …" if head else f"{text[:_WIDEST]}…"
+
+
 def _message(message: Message) -> str:
-    fields = [f"{k}={shown(v, 24)}" for k, v in message.body.items() if v is not None]
+    fields = [f"{k}={_value(v)}" for k, v in message.body.items() if v is not None]
     return f"“{message.kind}”" + (f" ({', '.join(fields[:MOST_FIELDS])})" if fields else "")

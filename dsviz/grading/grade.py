@@ -11,22 +11,25 @@ from typing import Any
 from dsviz.errors import DsvizError
 from dsviz.grading._search import Search
 from dsviz.grading._search.judging import Proposal, with_search
-from dsviz.grading.blame import Blame
+from dsviz.grading.blame import Blame, with_classes
 from dsviz.grading.feedback import Reporter
+from dsviz.grading.kit import packed
 from dsviz.grading.lab import Check, Classes, Lab, Mark, Questions, Result
-from dsviz.grading.run import Runner, Runs, Stopped, run_check
+from dsviz.grading.run import Runner, Runs, Stopped, bounded, run_check
 from dsviz.grading.sandbox._proposals import propose
 from dsviz.grading.sandbox.cpu import one_cpu
 from dsviz.grading.sandbox.judge import Host
 from dsviz.grading.sandbox.nursery import InfrastructureError, Nursery, isolation
 from dsviz.grading.sandbox.pool import Pool
 from dsviz.grading.scoring import scored
+from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission, answers
 from dsviz.grading.versions import refuse_if_too_new
 
 # Checks that are run at the same time. A second thread mostly waits for the interpreter lock, and
 # repeats runs that the first has not finished yet.
 AT_ONCE = 1
+_REVIEW = "An instructor should review this grade, because a check could not judge one of the runs"
 
 #: Is told after each check how many are done, and of how many.
 Progress = Callable[[int, int], None]
@@ -67,7 +70,29 @@ def grade(
             result = scored(lab, [marks[place] for place in sorted(marks)], answered, bench.mark)
     refuse_if_too_new(submission.written, result)
     warnings = tuple(one.headline for one in submission._replacements)
-    return Result(lab.slug, result.marks, submission.notes + result.notes, isolation(), warnings)
+    notes = submission.notes + result.notes
+    for unclear in [one for one in result.marks if one._needs_review][:1]:
+        _refuse_if_our_bug(lab, unclear)
+        notes, warnings = (_REVIEW, *notes), (_REVIEW, *warnings)
+    return Result(lab.slug, result.marks, notes, isolation(), warnings, lab._thorough)
+
+
+def _refuse_if_our_bug(lab: Lab, mark: Mark) -> None:
+    """Raise DsvizError if the properties of this run cannot judge the reference solution either."""
+    case = mark.counterexample
+    if case is None or not packed.has_solution(lab.slug):
+        return
+    reference = executed(compiled(packed.read(packed.place(lab.slug).parent / lab._archive)))
+    classes = {name: reference[name] for name in lab.classes if name in reference}
+    trace, _ = bounded(with_classes(case.scenario, classes), case.seed)
+    try:
+        for judge in case.scenario.checks:
+            judge(trace)
+    except Exception as error:
+        raise DsvizError(
+            f"the check “{mark.title}” has a bug ({type(error).__name__}: {error}) that affects "
+            "the reference solution too, so there is no grade; report it to the lab's author"
+        ) from None
 
 
 def sandboxed_author(submission: Submission, pool: Pool | None = None) -> Reporter:

@@ -12,6 +12,7 @@ from typing import Any
 
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._lab_versions import class_names, for_classes
+from dsviz.grading._shared_state import SharedState
 from dsviz.grading._step_classes import with_lab_names
 from dsviz.grading.feedback import Diagnose, Reporter
 from dsviz.grading.grade import Progress, mark_answers
@@ -44,7 +45,10 @@ def check(
     try:
         chosen = _lab(lab, work, cells)
         work = with_lab_names(chosen, work)
+        shared = SharedState(item for item in work if isinstance(item, type))
         marks = _marks(chosen, work, step, cells)
+        if warning := shared.warning():
+            print(warning, end="\n\n")
         refused = _refused(chosen, work, step, marks, cells)
     except DsvizError as error:
         _say(f"not yet: {error}", False)
@@ -64,7 +68,7 @@ def check(
 def _can_be_played(mark: Mark) -> bool:
     """Whether a mark has a failing run that ends: a player would never finish an endless loop."""
     endless = mark.verdict is not None and mark.verdict.check == "comes to rest"
-    return mark.counterexample is not None and not endless
+    return mark.counterexample is not None and not endless and not mark._needs_review
 
 
 def _refused(

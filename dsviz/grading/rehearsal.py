@@ -34,8 +34,8 @@ NAME = (
     "definition back, ideally in the cell that uses it"
 )
 ANSWERS = (
-    "{variable} is graded exactly as it is written in its cell: use literal values there, not "
-    "computed ones, and do not modify it in another cell"
+    "{variable} is graded exactly as it is written in its cell: use literal values, arithmetic "
+    "and numbers that are named in that cell, and do not modify it in another cell"
 )
 ALONE = (
     "{sentence}. Your code works in this notebook but fails when the grader runs it separately: "
@@ -102,6 +102,19 @@ def _tried(submission: Submission, checks: Iterable[Check]) -> str | None:
                 sentence = mark.sentence.removeprefix("not yet: ").rstrip(".")
                 return ALONE.format(sentence=sentence) + _suspects(submission, sentence)
     return None
+
+
+def _holds_in_the_grader(
+    cells: Sequence[Mapping[str, Any]] | None, lab: Lab, checks: Iterable[Check]
+) -> bool:
+    """Whether all runs of these checks are known to pass with a process for each node."""
+    if not cells or sys.platform == "emscripten":
+        return False
+    with Bench(submitted({"cells": [dict(cell) for cell in cells]}, lab), explain=False) as bench:
+        try:
+            return all(bench.mark(replace(one, fixed_seeds=True)).holds for one in checks)
+        except InfrastructureError:
+            return False
 
 
 def _suspects(submission: Submission, sentence: str) -> str:

@@ -19,7 +19,8 @@ from dsviz.grading._cell import Cell
 from dsviz.grading._check_records import checked_cells
 from dsviz.grading._lab_versions import class_names, for_classes, in_version
 from dsviz.grading._other_answers import OtherAnswer, other_answers
-from dsviz.grading.arithmetic import worked_out
+from dsviz.grading._released_given import is_released
+from dsviz.grading.arithmetic import _named_numbers, worked_out
 from dsviz.grading.gathered import gathered
 from dsviz.grading.lab import Lab, Questions, all_labs, lab_named
 from dsviz.grading.magics import python_of
@@ -146,7 +147,9 @@ def _code_cells(notebook: dict[str, Any], lab: Lab) -> tuple[list[Cell], list[st
         ran = count if type(count) is int else 0
         label = f"[{ran}]" if ran and f"[{ran}]" not in labels else f"no. {place}"
         labels.add(label)
-        cell = Cell(label, python_of(source_of(data)), ran=ran, _outputs=data.get("outputs"))
+        is_given = lab.given and is_released(lab.slug, source_of(data))
+        source = lab.given if is_given else python_of(source_of(data))
+        cell = Cell(label, source, ran=ran, _outputs=data.get("outputs"))
         cell._id = id if isinstance(id, str) else None
         cells.append(cell)
         if name := grade_id(data, wanted):
@@ -376,14 +379,15 @@ def literal(source: str, variable: str) -> Any:
         if isinstance(node, ast.AnnAssign) and node.value is not None:
             targets = [node.target]
         if any(isinstance(target, ast.Name) and target.id == variable for target in targets):
-            value = node.value
+            value, above = node.value, body[: body.index(node)]
     if value is None:
         raise DsvizError(f"the cell with the answers does not assign {variable}")
     try:
-        return ast.literal_eval(worked_out(value))
+        return ast.literal_eval(worked_out(value, _named_numbers(above)))
     except (ValueError, TypeError, SyntaxError, RecursionError, MemoryError):
         raise DsvizError(
-            f"{variable} must contain only literal values or arithmetic on numbers"
+            f"{variable} must contain only literal values or arithmetic on numbers, which can "
+            "have names from the same cell; for anything else, write the result itself"
         ) from None
 
 

@@ -1,5 +1,6 @@
 # The given code: run this cell. You do not need to read it.
 from functools import wraps
+from inspect import getmembers, iscoroutinefunction
 from types import CoroutineType, FunctionType
 
 from dsviz import Node
@@ -67,12 +68,16 @@ def _spawning(handler):
     return handle
 
 
+_GIVEN_CELL = _spawning.__code__.co_filename  # errors name your lines instead of these
+
+
 class Service(Node):
     """A node whose handlers may be coroutines, and that can call other nodes."""
 
     def __init_subclass__(cls):
         cls.role = vars(cls).get("role", cls.__name__.lower())  # `peers` goes by the role
-        for name, handler in list(vars(cls).items()):
+        inherited = getmembers(cls, iscoroutinefunction)  # as from a mixin
+        for name, handler in (dict(inherited) | vars(cls)).items():
             if name.startswith("on_") and isinstance(handler, FunctionType):
                 setattr(cls, name, _spawning(handler))
 
@@ -85,11 +90,15 @@ class Service(Node):
         return Database(self)
 
     def spawn(self, coroutine):
+        if isinstance(coroutine, Future):  # it has already started
+            return coroutine
         result = Future()
 
         def resume():
             try:
                 awaited = coroutine.send(None)
+                if not isinstance(awaited, Future):
+                    coroutine.throw(TypeError("asyncio"))  # at the line that awaits it
             except StopIteration as end:
                 returned = end.value
             else:

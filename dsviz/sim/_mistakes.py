@@ -26,6 +26,11 @@ _COPY_A_SET = "a set that came in a message is a read-only frozenset, so take se
 _FIELDS = 'the fields are keyword arguments, as in self.send(dst, "put", value=1)'
 _INPUT = re.compile(r"(?<![\w.])input\(|\bgetpass\(|\bstdin\b")
 _NO_KEYBOARD = "a node cannot read from the keyboard here; remove that call from {}"
+_NOT_AWAITED = re.compile(r"is a (Future|coroutine);|'(Future|coroutine)'|Future(\.__| object)")
+_ASYNCIO = (
+    "asyncio does not work in a node. In a design problem, use `await self.sleep(ms)` and "
+    "`self.spawn`, start several calls before you await them, or share one future instead of a lock"
+)
 _QUIT = "the debugger was ended; remove breakpoint() or pdb.set_trace() from your code"
 
 
@@ -78,7 +83,14 @@ def check_envelope(dst: object, kind: object) -> None:
 def describe(error: BaseException) -> str:
     """Return an exception's text, with advice if it comes from a well-known mistake."""
     text = str(error)
-    if isinstance(error, AttributeError) and error.name:
+    modules = (
+        one.f_globals.get("__package__") for one, _ in traceback.walk_tb(error.__traceback__)
+    )
+    if "asyncio" in modules or text == "asyncio":
+        text = _ASYNCIO
+    elif _NOT_AWAITED.search(text):
+        text = f"{text.partition(';')[0]}; `await` is probably missing before the call that made it"
+    elif isinstance(error, AttributeError) and error.name:
         if isinstance(error.obj, Message):
             text = (
                 f"message {error.obj.kind!r} has no field {error.name!r}; its fields are "

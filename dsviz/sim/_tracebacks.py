@@ -38,4 +38,7 @@ def own_frames(error: BaseException, hidden: Collection[Path] = ()) -> list[trac
         if not is_runtime(frame.filename) and Path(frame.filename).parent not in hidden
     ]
     # The node itself may come from a library.
-    return [frame for frame in frames if not _is_library(frame.filename)] or frames
+    frames = [frame for frame in frames if not _is_library(frame.filename)] or frames
+    # A notebook's given code can name its own cell, which the learner is not meant to debug.
+    given = [one.f_globals.get("_GIVEN_CELL") for one, _ in traceback.walk_tb(error.__traceback__)]
+    return [frame for frame in frames if frame.filename not in given] or frames

@@ -145,7 +145,7 @@ def test_a_message_is_the_origin_only_if_the_failure_needs_it(slug, name, origin
 
 def test_a_restart_with_an_empty_disk_is_an_origin():
     report = counted(Counter(), faults=(Crash("s", 20), Restart("s", 25))).report
-    assert report.origin == "s crashed at 20 ms, and restarted at 25 ms with nothing on its disk."
+    assert report.origin == "s crashed at 20 ms, and restarted at 25 ms with an empty memory."
 
 
 def test_a_duplicate_is_an_origin():
@@ -245,6 +245,7 @@ def test_a_failed_check_says_why_it_has_points():
     marks = [replace(failed(name, "durable"), max=5) for name in "ab"]
     found = scored(lab_named(LOGS), marks, [], lambda step: Mark("", 0, 0, "", holds=True))
     for text in (" ".join(table(found.marks).split()), html(found.marks)):
-        assert "5 points are given here for the steps that you finished." in text
-        assert "1 point is given here for the steps that you finished." in text
+        assert "5 points are given instead for the steps that you finished." in text
+        assert "5/5" not in text.replace(" ", "")
+        assert "1 point is given instead for the steps that you finished." in text
         assert "Violation b." not in text

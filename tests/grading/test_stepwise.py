@@ -90,7 +90,7 @@ def test_a_value_that_a_property_cannot_read_fails_the_check_and_says_so():
     classes = executed(compiled(with_pass_in_every_blank(lab)))
     mark = run_check(lab, next(one for one in lab.checks if one.points), classes, True)
     assert mark.points == 0
-    assert "Is a `return` missing" in mark.sentence
+    assert "as after a missing `return`" in mark.sentence
 
 
 @every_lab

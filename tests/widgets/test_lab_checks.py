@@ -285,3 +285,24 @@ def test_the_warm_up_of_p1_leads_to_the_first_rule(learner):
     assert outcome("warm-up", shorten, resolve).status == "passed"
     assert lesson.answer(f"{slug}/lab/warm-up") is None
     assert outcome("design", shorten, resolve).note == "This breaks rule 1: “Codes are unique”."
+
+
+@pytest.mark.parametrize(
+    ("store", "named"),
+    [("self.kept", "class attribute `LoggingServer.kept`"), ("KEPT", "global variable `KEPT`")],
+)
+def test_state_outside_a_node_is_named_and_passes_only_if_the_grader_agrees(learner, store, named):
+    learner.solve(4)
+    declared = "KEPT = {}\n" + SOLVED["crash"].replace("):\n", "):\n    kept = {}\n", 1)
+    harmless = declared.replace(
+        "self.disk.append", f"{store}[request_id] = amount; self.disk.append"
+    )
+    needed = harmless.replace(
+        'self.disk.read("log", default=[])',
+        f"{store}.items() if self.now else {store}.clear() or ()",
+    )
+    for code, status in ((harmless, "passed"), (needed, "unfinished")):
+        learner.run("crash", code).raise_error()
+        for _ in range(2):
+            outcome = learner.check("crash")[0].outcome
+            assert (outcome.status, named in outcome.sentences[0]) == (status, True)

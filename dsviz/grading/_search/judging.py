@@ -23,7 +23,7 @@ class Proposal(NamedTuple):
     recipe: Recipe | None = None
 
 
-def thorough(lab: Lab) -> Lab:
+def thorough_lab(lab: Lab) -> Lab:
     """Return a lab whose searches make the same runs, and then go on."""
     searches = tuple(replace(one, runs=THOROUGH * one.runs) for one in lab._searches)
     return replace(lab, _searches=searches, _thorough=True)

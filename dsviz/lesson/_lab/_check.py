@@ -18,10 +18,12 @@ from dsviz.grading._check_records import output_metadata
 from dsviz.grading._program import without_markers
 from dsviz.grading._questions.finder import Answer
 from dsviz.grading._recording import guide_of
+from dsviz.grading._shared_state import SharedState
 from dsviz.grading._step_classes import Cells, defining_cells, relink, with_lab_names
 from dsviz.grading.feedback import Reporter, _step_of
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Case, Failure, Lab, Mark, Property
+from dsviz.grading.rehearsal import _holds_in_the_grader
 from dsviz.grading.submission import submitted
 from dsviz.lesson._lab import _frontend
 from dsviz.lesson._lab._questions import quiz
@@ -123,10 +125,18 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
         if outcome is None:
             # Finding the cause takes seconds, so it waits until the learner asks.
             known = cells or defining_cells(lab, classes.values())
+            shared = SharedState(classes.values())
             marks = practice._marks(
                 lab, work, step, known, failures.append, _frontend.show_progress
             )
-            outcome = _outcome(lab, work, current, marks, cells)
+            warning = shared.warning()
+            is_in_doubt = warning and all(mark.holds for mark in marks)
+            if is_in_doubt and not _holds_in_the_grader(known, lab, practice._chosen(lab, step)):
+                outcome = unfinished(current)
+            else:
+                outcome = _outcome(lab, work, current, marks, cells)
+            if warning:
+                outcome = outcome._replace(sentences=(warning, *outcome.sentences))
             player = _player(lab, step, classes, marks)
     except DsvizError as error:
         outcome = unfinished(current, f"{error}.")

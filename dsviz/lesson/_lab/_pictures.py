@@ -12,6 +12,7 @@ from dsviz.errors import DsvizError, listed
 from dsviz.grading import _deployment, practice
 from dsviz.grading._program import program
 from dsviz.grading._recording import costs, guide_of, recorded
+from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading._step_classes import Cells
 from dsviz.grading.lab import Case, Property, lab_named
 from dsviz.grading.run import bounded, judged
@@ -66,14 +67,15 @@ class LabPictures:
             return player_of(survived, check.properties)
         return player_of(case, check.properties, (trace, verdict))
 
-    def search(self, *classes: type[Node], seed: int = 1) -> Any:
+    def search(self, *classes: type[Node], seed: int = 1, thorough: bool = False) -> Any:
         """Search for a run in which the finished classes break a rule, and return its player."""
         if type(seed) is not int:
             raise DsvizError(f"seed={seed!r} must be a whole number, as in seed=2")
         named = self._finished(classes)
         if waiting := self._waiting(classes):
             return waiting
-        return show_search(self._lab, named, seed, self._cells())
+        lab = thorough_lab(self._lab) if thorough else self._lab
+        return show_search(lab, named, seed, self._cells())
 
     def finish(self, *classes: type[Node]) -> Any:
         """Return the learner's complete program, and its costs beside the reference's."""

@@ -88,6 +88,8 @@ def search_outcome(lab: Lab, runs: int, seed: int, mark: Mark | None) -> Outcome
     """Return the outcome of a search. `mark` is the replay of the run that failed, if one did."""
     if mark is None:
         more = f"Grading repeats this search with other seeds. To try one, add `seed={seed + 1}`."
+        if not lab._thorough:
+            more += " To search ten times as long, as an instructor can, add `thorough=True`."
         return Outcome("passed", f"The search found no violation in {runs:,} runs.", (more,))
     if mark.holds:
         said = (

@@ -1,0 +1,59 @@
+"""A bug in a check or in a locked cell is not blamed on the student."""
+
+import json
+import zipfile
+from dataclasses import replace
+
+import pytest
+from labtools import ROOT
+from marked import solution
+
+from dsviz import DsvizError
+from dsviz.grading.grade import grade
+from dsviz.grading.lab import all_labs, lab_named
+from dsviz.grading.properties import no_errors
+from dsviz.grading.submission import source_of, submitted
+
+LAB = lab_named("00-your-first-node")
+
+
+def graded_with(judge, submission):
+    check = next(one for one in LAB.checks if one.points)
+    lab = replace(LAB, checks=(replace(check, properties=(judge,)), LAB.checks[0]), _searches=())
+    return grade(replace(submission, lab=lab))
+
+
+def test_a_typo_in_a_property_gives_no_grade():
+    with pytest.raises(DsvizError, match="affects the reference solution too"):
+        graded_with(lambda trace: trace.histroy(), solution(LAB))
+
+
+def test_a_property_that_fails_only_on_this_submission_asks_for_a_review():
+    def expects_numbers(trace):
+        sum(one.data.total for one in trace.select("deliver", kind="total"))
+        return no_errors(trace)
+
+    right = solution(LAB)
+    odd = right.cells["broadcast"].replace("total=self.total", "total=None")
+    result = graded_with(expects_numbers, replace(right, cells=right.cells | {"broadcast": odd}))
+    assert result.to_dict()["needs_review"]
+    assert "cannot tell which" in result.marks[0].sentence
+    assert "needs_review" not in graded_with(expects_numbers, right).to_dict()
+
+
+@pytest.mark.parametrize(
+    "release", sorted(ROOT.glob("tests/released/notebooks-*.zip")), ids=lambda path: path.stem
+)
+def test_released_given_code_is_replaced_unless_the_student_changed_it(release):
+    with zipfile.ZipFile(release) as archive:
+        names = {
+            name.split("/")[1]: name for name in archive.namelist() if name.startswith("solutions/")
+        }
+        notebooks = {slug: json.loads(archive.read(name)) for slug, name in names.items()}
+    for slug, notebook in notebooks.items():
+        found = submitted(notebook, all_labs()[slug])
+        assert not [name for name in found.cells if name.startswith(("[", "no. "))], slug
+    slug = "19-log-based-storage"
+    [given] = [cell for cell in notebooks[slug]["cells"] if cell["id"] == "given"]
+    given["source"] = source_of(given).replace("(Node):\n", "(Node):\n    mine = 1\n")
+    assert "mine = 1" in "".join(submitted(notebooks[slug], all_labs()[slug]).cells.values())
