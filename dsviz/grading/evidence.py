@@ -83,9 +83,14 @@ def _handler(row: Row) -> str | None:
     return {"timer": f"on_timer_{row.data}", "start": "on_start"}.get(row.what)
 
 
+def _causes(trace: Trace) -> dict[int, int]:
+    """The nodes start one after another at time 0, but not because of one another."""
+    return {row.seq: -1 if row.what == "start" else row.cause for row in trace}
+
+
 def _leading_to(trace: Trace, verdict: Verdict, handled: dict[int, Row]) -> set[int]:
     """Follow the causes of the verdict's events back through the student's handlers."""
-    causes = {row.seq: row.cause for row in trace}
+    causes = _causes(trace)
     chosen: set[int] = set()
     for seq in verdict.events:
         chain: list[int] = []
@@ -99,7 +104,7 @@ def _leading_to(trace: Trace, verdict: Verdict, handled: dict[int, Row]) -> set[
 
 def _ancestors(trace: Trace, events: Collection[int]) -> set[int]:
     """Return these events, and all whose handling led to one of them."""
-    causes = {row.seq: row.cause for row in trace}
+    causes = _causes(trace)
     found: set[int] = set()
     for seq in events:
         while seq in causes and seq not in found:
