@@ -1,6 +1,6 @@
 """Searches for a run in which a submission breaks a rule. See docs/search.md."""
 
-from dsviz.grading._search.extremes import PREFIXES, TIMES, long_runs, odd_values
+from dsviz.grading._search.extremes import PREFIXES, TIMES, long_outages, long_runs, odd_values
 from dsviz.grading._search.model import FaultModel, Links, Nodes, between
 from dsviz.grading._search.runs import Search, starts
 
@@ -12,6 +12,7 @@ __all__ = [
     "Nodes",
     "Search",
     "between",
+    "long_outages",
     "long_runs",
     "odd_values",
     "starts",

@@ -11,7 +11,7 @@ from random import Random
 from string import digits
 from typing import NamedTuple
 
-from dsviz.grading._search.model import STOPS, FaultModel, Links, end_of
+from dsviz.grading._search.model import STOPS, FaultModel, end_of
 from dsviz.grading._search.mutations import NO_DIGITS, Plan, signature
 from dsviz.grading._search.swarm import on_link, on_node
 from dsviz.grading.adversary import INSTANT
@@ -99,8 +99,9 @@ def _kinds(actions: list[_Action]) -> tuple[Hashable, ...]:
 
 
 def _lossy_links(model: FaultModel) -> dict[tuple[str, str], str]:
-    options = model.options(("Loss", "Cut"))
-    return {link: kind for one, kind in options if isinstance(one, Links) for link in one.pairs}
+    return {
+        link: kind for kind in ("Loss", "Cut") for one in model.links(kind) for link in one.pairs
+    }
 
 
 def _handlers(trace: Trace, nodes: set[str]) -> Iterator[tuple[str, str, list[_Action]]]:

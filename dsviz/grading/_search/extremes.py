@@ -9,9 +9,9 @@ from functools import partial
 from random import Random
 from typing import Any
 
-from dsviz.grading._search.model import STOPS, FaultModel, Links
+from dsviz.grading._search.model import STOPS, FaultModel, Group, Links
 from dsviz.grading._search.runs import DRAWS, Cluster, Search, Start
-from dsviz.grading._search.swarm import on_node, swarm
+from dsviz.grading._search.swarm import on_link, on_node, swarm
 from dsviz.grading.lab import _LIMITS, Classes
 from dsviz.sim.faults import Delay, Fault
 from dsviz.sim.node import Client, Op
@@ -84,17 +84,56 @@ def long_runs(
         drawn = (_long_faults(model, search.model, late, random) for _ in range(DRAWS))
         return next(filter(model.allows, drawn), ())
 
+    return _with_long_faults(search, "long runs", runs, model, build, faults)
+
+
+def long_outages(search: Search, runs: int, times: int = 6) -> Search:
+    """Return a search with one outage that lasts up to `times` as long as the model's longest.
+
+    That exhausts a limited number of retries, and lets an unlimited backoff grow too large.
+    """
+    groups = tuple(replace(one, longest=times * one.longest) for one in search.model.groups)
+    model = replace(search.model, groups=groups)
+    options = model.options(("Partition", "Cut", "Pause", *STOPS))
+
+    def faults(seed: int) -> Sequence[Fault]:
+        random = Random(f"{seed}/outage")
+        drawn = (_outage(model, *random.choice(options), random) for _ in range(DRAWS))
+        return next(filter(model.allows, drawn), ())
+
+    return _with_long_faults(search, "long outages", runs, model, search.cluster, faults)
+
+
+def _with_long_faults(
+    search: Search,
+    name: str,
+    runs: int,
+    model: FaultModel,
+    cluster: Cluster,
+    faults: Callable[[int], Sequence[Fault]],
+) -> Search:
     return replace(
         search,
-        name=f"{search.name}, long runs",
-        cluster=build,
+        name=f"{search.name}, {name}",
+        cluster=cluster,
         model=model,
         runs=runs,
-        starts=(Start(build, faults, is_exact=True),),
+        starts=(Start(cluster, faults, is_exact=True),),
         start_share=1.0,
         waived=(*search.waived, _LIMITS),
         is_extreme=True,
     )
+
+
+def _outage(model: FaultModel, group: Group, kind: str, random: Random) -> list[Fault]:
+    at, ms = (
+        random.randint(model.since, model.until),
+        random.randint(group.longest // 3, group.longest),
+    )
+    if isinstance(group, Links) and kind == "Cut":
+        chosen, end = random.choice(group.pairs), random.randrange(2)
+        return [on_link(kind, one, at, ms, 0, 1) for one in group.pairs if one[end] == chosen[end]]
+    return on_node(group, kind, random.choice(group.names), at, ms)
 
 
 def _long_faults(model: FaultModel, usual: FaultModel, late: bool, random: Random) -> list[Fault]:
@@ -113,7 +152,7 @@ def _long_faults(model: FaultModel, usual: FaultModel, late: bool, random: Rando
 
 def _late_messages(model: FaultModel, random: Random) -> Iterator[Fault]:
     """The windows do not overlap, because their delays would add up."""
-    groups = [group for group, _ in model.options(("Delay",)) if isinstance(group, Links)]
+    groups = model.links("Delay")
     step = (model.until - model.since) // (3 * LATE_WINDOWS)
     for number in range(LATE_WINDOWS if groups and step > 1 else 0):
         at, lasts = model.since + number * step, random.randint(1, step // 2)

@@ -102,6 +102,10 @@ class FaultModel:
         """Return each group with each of these kinds that it allows."""
         return [(group, kind) for kind in kinds for group in self.groups if kind in group.kinds]
 
+    def links(self, kind: str) -> list[Links]:
+        """Return the groups of links that allow a kind of fault."""
+        return [one for one in self.groups if isinstance(one, Links) and kind in one.kinds]
+
     def duration(self, group: Group, random: Random) -> int:
         """Return a duration. Some are log-uniform, because most of a uniform range is long."""
         style = random.random()

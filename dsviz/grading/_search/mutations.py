@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from dsviz.grading._search.model import NOISE, STOPS, FaultModel, Links, end_of
 from dsviz.grading._search.swarm import on_link, on_node, with_permanent
 from dsviz.grading.adversary import INSTANT
-from dsviz.sim.faults import Delay, Fault, Restart
+from dsviz.sim.faults import Cut, Delay, Fault, Restart
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
@@ -97,6 +97,8 @@ def mutated(model: FaultModel, plan: Plan, seen: Observed, random: Random) -> Pl
         faults = with_permanent(model, plan.faults, target.time + INSTANT, random, target.node)
         if faults != list(plan.faults):
             changed = plan._replace(faults=tuple(faults), change=("permanent", target.type))
+    elif near and 0.6 < style <= 0.7:
+        changed = _overtaken(model, plan, seen, near, random)
     changed = changed or _with_aimed_fault(model, plan, near, random)
     return changed if changed and model.allows(changed.faults) else plan._replace(change=None)
 
@@ -138,6 +140,37 @@ def _with_aimed_fault(
         faults = on_node(group, kind, target.node, target.time + INSTANT, ms)
     size = 0 if kind in ("Loss", "Duplicate") else 3 * ms.bit_length() // group.longest.bit_length()
     return plan._replace(faults=(*plan.faults, *faults), change=(kind, target.type, size, before))
+
+
+def _overtaken(
+    model: FaultModel, plan: Plan, seen: Observed, near: Sequence[Target], random: Random
+) -> Plan | None:
+    """Hold a message back until its receiver has moved on, or has even restarted.
+
+    A late message usually does no harm, because the right one follows. So that may be lost too.
+    """
+    slow = {link: one for one in model.links("Delay") for link in one.pairs}
+    if not (messages := [one for one in near if (one.node, one.dst) in slow]):
+        return None
+    late = _by_type(messages, random)
+    node = str(late.dst)
+    last = min(late.time + slow[late.node, node].longest, plan.horizon)
+    later = [one for one in seen.targets if one.node == node and late.arrived + 2 < one.time < last]
+    if not later:
+        return None
+    target = _by_type(later, random)
+    ms = round(target.time + INSTANT - late.arrived, 3)
+    faults: list[Fault] = [Delay(ms, late.node, node, late.time, INSTANT)]
+    stops = [(group, kind) for group, kind in model.options(STOPS) if node in group.names]
+    if stops and random.random() < 0.35:
+        at = round(random.uniform(late.arrived, target.time - 1.5), 1)
+        faults += on_node(*random.choice(stops), node, at, 1)
+    link = node, random.choice((target.dst or late.node, late.node))
+    cuts = [group for group in model.links("Cut") if link in group.pairs]
+    if cuts and random.random() < 0.4:
+        faults.append(Cut(*link, target.time, model.duration(cuts[0], random)))
+    change = "overtake", late.type, target.type, len(faults)
+    return plan._replace(faults=(*plan.faults, *faults), change=change)
 
 
 def _retimed(model: FaultModel, plan: Plan, seen: Observed, random: Random) -> Plan | None:
