@@ -31,13 +31,16 @@ from marked import result, solution
 
 from dsviz.errors import DsvizError
 from dsviz.grading._hint_fit import path_of
+from dsviz.grading._search.judging import last_hidden
+from dsviz.grading.feedback import Reporter
+from dsviz.grading.grade import Bench
 from dsviz.grading.lab import _UNCHECKED, Case, Check, Classes, Lab, Result
 from dsviz.grading.run import Runner, Runs, Stopped, identity, judged, one_by_one
 from dsviz.grading.sandbox.judge import Host
 from dsviz.grading.sandbox.nursery import InfrastructureError
 from dsviz.grading.sandbox.stand_in import NotLoadedError
 from dsviz.grading.source import compiled, executed
-from dsviz.grading.submission import code_of
+from dsviz.grading.submission import Submission, code_of
 
 KINDS = ("right", "stronger", "wrong")
 
@@ -235,7 +238,10 @@ def killed(mutant: Mutant, seeds: tuple[int, ...] = (1, 118)) -> str | None:
                 raise
             except DsvizError as error:  # as for an option that the mutant lacks
                 return type(error).__name__
-    return None
+    searched = Submission(mutant.lab, mutant.code)
+    with Bench(searched, author=Reporter({})) as bench:
+        found = bench.mark(last_hidden(mutant.lab))
+    return None if found.holds or found._needs_review else "the search"
 
 
 def equivalent(lab: Lab) -> dict[str, list[str]]:

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from dsviz.check.random_search.reduce import without_idle_restarts
 from dsviz.check.verdict import Verdict
 from dsviz.grading.adversary import INSTANT
-from dsviz.grading.evidence import Row, _ancestors, _effects, _handler
+from dsviz.grading.evidence import SENT, Row, _ancestors, _effects, _handler
 from dsviz.grading.lab import Failure
 from dsviz.grading.outline import Method, Outline
 from dsviz.sim.faults import (
@@ -49,6 +49,7 @@ class _Search:
     def __init__(self, failure: Failure, outline: Outline, rerun: _Rerun) -> None:
         self._trace, self._verdict = failure.trace, failure.verdict
         self._outline, self._rerun = outline, rerun
+        self._sync_ms = failure.case.scenario.sync_ms
         kinds = {name: type(node).__name__ for name, node in failure.case.scenario.nodes.items()}
         self._own = {name: kind for name, kind in kinds.items() if kind in failure.check.needs}
         until = self._trace.duration if self._verdict.at is None else self._verdict.at
@@ -103,7 +104,11 @@ class _Search:
         """The run passes if a power failure is only a crash, which keeps the unsynced writes."""
         for fault, node, rows, rest in self._stops():
             lost = _unsynced(rows, fault.at)
-            if lost and self._passes(fault, Crash(node, fault.at), *rest):
+            if (
+                lost
+                and self._was_relied_on(lost[0], fault.at)
+                and self._passes(fault, Crash(node, fault.at), *rest)
+            ):
                 time, _, _, _, _, file, _, cause = lost[0]
                 more = len(lost) - 1
                 later = {0: "", 1: " or one later write"}.get(more, f" or {more} later writes")
@@ -112,6 +117,11 @@ class _Search:
                     f"it{later} when the power failed at {fault.at:,.0f} ms.",
                     (cause,),
                 )
+
+    def _was_relied_on(self, write: Row, until: float) -> bool:
+        """Even correct code loses a write if the power fails while it waits for the sync."""
+        sent = (row.sent_at for row in self._trace if row.what in SENT and row.peer == write.node)
+        return until > write.time + self._sync_ms or any(write.time <= at <= until for at in sent)
 
     def _only_restart(self) -> Iterator[_Origin]:
         """Of several restarts that the failure needs, some may only set the stage."""
@@ -132,7 +142,7 @@ class _Search:
             wrote = any(row.what == "write" and row.time <= at for row in rows)
             if start is None or (wrote and self._several):  # another fault may say more
                 continue
-            if wrote and not self._takes_part(node, start.time):
+            if not self._takes_part(node, start.time):
                 continue
             down = start.time - at
             away = Pause(node, at, down), Partition(node, (), at, down)

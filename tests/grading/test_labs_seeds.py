@@ -74,8 +74,12 @@ def test_right_answers_hold_in_thousands_of_runs(lab, code):
     hold_in_many_runs(lab, code, 2_000)
 
 
+WITHOUT_ADVERSARY = ("05", "07", "09", "13", "19", "20", "21", "23")
+ATTACKED = {slug: lab for slug, lab in guided_labs().items() if slug[:2] not in WITHOUT_ADVERSARY}
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("lab", guided_labs().values(), ids=list(guided_labs()))
+@pytest.mark.parametrize("lab", ATTACKED.values(), ids=list(ATTACKED))
 def test_the_reference_survives_the_adversary_at_thousands_of_seeds(lab):
     """At each of 2,000 seeds, one of the runs in which faults are aimed at its events."""
     classes = executed(compiled(solution(lab).code()))

@@ -190,7 +190,8 @@ def _awaited(deed: Deed, act: Act, ours: Deeds, theirs: Deeds) -> str:
             missed = [n for n in _heard_since(theirs, other, same, other.name) if n not in known]
             if missed:
                 return f"first waits for “{other.name}” from {' and '.join(missed)}"
-            if other.upon(detail=False) != deed.upon(detail=False):
+            # Only a reply is known to be the same message, and not an earlier or later one like it.
+            if act.asked is not None and other.upon(detail=False) != deed.upon(detail=False):
                 return f"waits until it has {other.upon()}"
     return ""
 
@@ -217,5 +218,7 @@ def _change(mine: Any, right: Any, where: str = "") -> str:
                 f"{shown(more)} among its {where}, which is not one of the {len(right)} that a "
                 "correct solution sends"
             )
+        if len(mine) >= len(right):
+            return f"repeated or reordered items in its {where}"
         return f"{len(mine)} of the {len(right)} {where} that a correct solution sends"
     return f"{where}={text(mine)} instead of {text(right)}"

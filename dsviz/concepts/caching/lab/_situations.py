@@ -19,8 +19,7 @@ from dsviz.concepts.caching.lab._cluster import (
 )
 from dsviz.concepts.caching.lab._properties import PROMISES
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
-from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.kit import Setting, Situation, hidden, situations
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Fault, Pause, Reorder, Restart
 from dsviz.sim.node import Op
@@ -231,14 +230,6 @@ INTERNAL = (
     *("get", "hit", "miss", "wait", "set", "delete", "deleted"),
     *("select", "row", "update", "updated", "poll", "change", "clear"),
 )
-MOVES = (
-    Lose(INTERNAL),
-    Late(INTERNAL, (25, 130)),
-    Repeat(INTERNAL),
-    Kill((5, 60), (*APPS, "cache", "relay")),
-    Freeze((30, 120)),
-)
-AIMED = Attack(Adversary(SERVERS, MOVES, cases=15, since=60, until=190, reach=60))
 
 RACES = (
     *(SLOW_UPDATE, SLOW_DELETE, STALE_SET, OLD_LEASE, TWO_LEASES, LATE_READ),
@@ -249,6 +240,6 @@ FAILURES = (HOLDER_CRASHES, LOST_CALLS, DUPLICATES, WRITER_CRASHES, *RELAY_FAULT
 GRADED = (
     situations(RUNS, "fresh reads", 2, CHANGE, COMES_BACK, *map(_with_paused_relay, RACES)),
     situations(RUNS, "no stampedes", 1, *LOADS),
-    situations(RUNS, "recovery", 2, *FAILURES, AIMED),
+    situations(RUNS, "recovery", 2, *FAILURES),
 )
 HIDDEN = hidden(RUNS, "random faults", 3, *GRADED)

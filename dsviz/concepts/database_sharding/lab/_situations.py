@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
@@ -17,15 +16,13 @@ from dsviz.concepts.database_sharding.lab._cluster import (
 )
 from dsviz.concepts.database_sharding.lab._properties import JUDGED
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import (
-    Attack,
     Setting,
     Situation,
     hidden,
     situations,
 )
-from dsviz.grading.lab import Case, Check, Classes
+from dsviz.grading.lab import Check
 from dsviz.sim.faults import Crash, Cut, Delay, PowerLoss, Restart
 
 _TEXT = feedback_text(__file__)
@@ -109,35 +106,12 @@ GOES_ON = (
 )
 
 
-class WhileItShuttles(Attack):
-    """An attack on the cluster whose bucket moves back and forth."""
-
-    def cases(self, setting: Setting, classes: Classes, seed: int) -> Iterator[Case]:
-        return super().cases(replace(setting, cluster=shuttle), classes, seed)
-
-
 SLOW_COPIES = Situation(
     _TEXT["run-bucket-moves-back"],
     "",
     lambda at: [Delay(10, *link, 100, SHUTTLES - 100) for link in (("s1", "s2"), ("s2", "s1"))],
 )
 HANDOVER = ("copy", "entries", "ack", "have", "copied", "freeze", "assign")  # have: version 1
-AIMED = WhileItShuttles(
-    Adversary(
-        ("s1", "s2", "mv"),
-        (
-            Lose(),
-            Late(HANDOVER, (30, 150, 400)),
-            Repeat(HANDOVER),
-            Kill((2, 40), power=True),
-            Freeze((70,)),
-        ),
-        cases=12,
-        since=125,
-        reach=60,
-    ),
-    (SLOW_COPIES,),
-)
 SHUTTLING = replace(RUNS, cluster=shuttle)
 STRAGGLERS = (
     Situation(
@@ -221,7 +195,6 @@ SAFE = situations(
     3,
     *HANDS_OVER,
     OVERTAKEN,
-    AIMED,
     LOST_ACK,
     label=_TEXT["label-no-write-lost"],
 )

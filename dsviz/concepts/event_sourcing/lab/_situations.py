@@ -7,8 +7,7 @@ from dataclasses import replace
 from dsviz.concepts.event_sourcing.lab._cluster import Tells, cluster
 from dsviz.concepts.event_sourcing.lab._properties import JUDGED, reads_little
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
-from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.kit import Setting, Situation, hidden, situations
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Cut, Delay, PowerLoss, Restart
 
@@ -93,23 +92,12 @@ LATE_CONFIRMATION = Situation(
 
 ANSWERS = ("loaded", "appended", "conflict")
 STORE = ("append", *ANSWERS)
-AT_HANDLERS = Adversary(
-    ("h1", "h2"),
-    (Lose(ANSWERS), Late(STORE, (30, 90)), Repeat(ANSWERS[1:]), Kill((2, 40), power=True)),
-    cases=12,
-    until=260,
-    reach=50,
-)
-AT_MAILER = Adversary(
-    ("m",), (Lose(), Late(ms=(30, 90)), Repeat(), Kill((2, 40), power=True)), cases=6, reach=50
-)
 
 MONEY = situations(
     RUNS,
     "the money is right",
     3,
     *DECIDES,
-    Attack(AT_HANDLERS),
     label=_TEXT["label-balances-correct"],
 )
 ONCE = situations(
@@ -117,7 +105,6 @@ ONCE = situations(
     "one mail for each event",
     1,
     *MAILS,
-    Attack(AT_MAILER),
     LATE_CONFIRMATION,
     label=_TEXT["label-one-email-per"],
 )

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 
 from dsviz.concepts.eventual_consistency.lab._cluster import SITES, cluster, crowded
 from dsviz.concepts.eventual_consistency.lab._properties import PROMISES
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
-from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
-from dsviz.grading.lab import Case, Classes
+from dsviz.grading.kit import Setting, Situation, hidden, situations
 from dsviz.sim.faults import Delay, Partition, PowerLoss, Restart
 
 _TEXT = feedback_text(__file__)
@@ -23,29 +20,6 @@ STATE = ("state",)  # clients send each request once
 CROWD = Situation(_TEXT["run-clients-change-same"], "", setting=CROWDED)
 
 
-class CrowdAttack(Attack):
-    """An attack whose runs all have the crowded cart, whatever the setting of its check."""
-
-    def cases(self, setting: Setting, classes: Classes, seed: int) -> Iterator[Case]:
-        return super().cases(CROWDED, classes, seed)
-
-
-AIMED = CrowdAttack(
-    Adversary(
-        SITES,
-        (
-            Lose(STATE),
-            Late(STATE, (30, 110)),
-            Repeat(STATE),
-            Kill((3, 50), power=True),
-            Isolate((60, 110), among=SITES),
-        ),
-        cases=9,
-        since=20,
-        until=150,
-        reach=40,
-    )
-)
 MERGES = situations(
     RUNS,
     "carts merge",
@@ -67,7 +41,6 @@ MERGES = situations(
         lambda at: [Partition(("a",), ("c",), at - 100, 250)],
     ),
     CROWD,
-    AIMED,
 )
 LASTS = situations(
     RUNS,

@@ -7,7 +7,6 @@ from functools import partial
 
 from dsviz.concepts.idempotence.lab._cluster import (
     APIS,
-    BEGIN,
     KEEP,
     Sends,
     cluster,
@@ -16,8 +15,7 @@ from dsviz.concepts.idempotence.lab._cluster import (
 )
 from dsviz.concepts.idempotence.lab._properties import PROMISES
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
-from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.kit import Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Fault, Restart
 
 _TEXT = feedback_text(__file__)
@@ -37,18 +35,6 @@ DIES = Situation(
     ],
     after=(5, 7, 9, 11, 13, 15, 17),
 )
-AIMED = Attack(
-    Adversary(
-        APIS,
-        (Lose(), Late(ms=(30, 120)), Repeat(), Kill((5, 100)), Freeze((60,))),
-        cases=26,
-        since=BEGIN,
-        until=BEGIN + 80,
-        reach=70,
-    )
-)
-#: One fault only: with two such delays, db can get an insert and a booking after the key expired.
-AIMED_LATE = Attack(Adversary(APIS, (Late(ms=(700, KEEP + 100)),), cases=6, depth=1))
 
 
 def slow_link(api: str, at: float, twice: bool) -> list[Fault]:
@@ -88,7 +74,6 @@ ONCE = situations(
         )
         for api in APIS
     ),
-    AIMED,
 )
 SILENT = situations(
     RUNS,
@@ -149,7 +134,6 @@ FORGOTTEN = situations(
         for api in APIS
         for twice in (False, True)
     ),
-    AIMED_LATE,
     label=_TEXT["label-expired-keys"],
 )
 GRADED = (ONCE, SILENT, REUSED, FORGOTTEN)

@@ -8,8 +8,7 @@ from functools import partial
 from dsviz.concepts.log_based_storage.lab._cluster import cluster, crowded, quiet
 from dsviz.concepts.log_based_storage.lab._properties import PROMISES
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill
-from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.kit import Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, PowerLoss, Restart
 
 _TEXT = feedback_text(__file__)
@@ -44,9 +43,6 @@ MERGES = situations(
         after=(1.5, 5.5, 8.5, 9.5, 10.5, 11.5),
     ),
     # The second fault strikes during the recovery from the first, or soon after it.
-    Attack(
-        Adversary(("s",), (Kill((3,)), Kill((3,), power=True)), 12, since=60, until=200, reach=30)
-    ),
     label=_TEXT["label-compaction-survives-crash"],
 )
 CRASH_THEN_POWER = Situation(

@@ -9,9 +9,7 @@ from dsviz.concepts.producer_batching.lab import _invariants as invariants
 from dsviz.concepts.producer_batching.lab import _properties as mine
 from dsviz.concepts.producer_batching.lab._cluster import cluster, few_records, without_flush
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Late, Lose, Repeat
 from dsviz.grading.kit import (
-    Attack,
     Rule,
     Setting,
     Situation,
@@ -119,17 +117,6 @@ FLUSH_AT_LIMIT = Situation(
     ),
 )
 WIRED = ("produce", "ack", "error", "stored", "refused")  # the last two are from version 1
-#: It starts from runs with refusals and retries, so that a late reply meets a stored batch.
-AIMED = Attack(
-    Adversary(
-        ("p",),
-        (Lose(WIRED), Late(WIRED, (30, 70, 200)), Repeat(WIRED)),
-        cases=18,
-        since=100,
-        reach=100,
-    ),
-    SENDS_AGAIN[1:3],
-)
 
 ONCE = situations(
     RUNS,
@@ -138,7 +125,6 @@ ONCE = situations(
     CALM,
     *SENDS_AGAIN,
     DIES,
-    AIMED,
     FLUSH_AT_LIMIT,
     label=_TEXT["label-records-stored-once"],
 )

@@ -11,6 +11,7 @@ from dsviz.trace import Trace
 
 _TEXT = feedback_text(__file__)
 MAX_OFFSET, RESTART_JUMP, MAX_COUNTER, MAX_SYNCS = 500, 200, 10, 10  # as the notebook gives them
+HANDLER_MS = 10  # a handler that waits for its disk does not see a jump until it has finished
 ROUNDING = 1  # ms: a server may round its wall clock either way
 
 PAIRS = "a timestamp is a pair"
@@ -40,8 +41,11 @@ class _WallClocks:
 
     def highest(self, time: float) -> float:
         """Return the highest reading of any server so far."""
-        peaks = [time, *(e.time - 0.001 for e in self.jumps if e.time <= time)]
-        return max(self.at(server, peak) for server in SERVERS for peak in peaks)
+        past = (e for e in self.jumps if e.time <= time)
+        peaks = (
+            self.at(e.data.node, e.time - 0.001) + min(HANDLER_MS, time - e.time) for e in past
+        )
+        return max(*(self.at(server, time) for server in SERVERS), *peaks)
 
 
 def timestamps_are_pairs(trace: Trace) -> Verdict:

@@ -7,8 +7,7 @@ from dsviz.concepts.time_and_order.lab._clock_properties import reads_rarely_syn
 from dsviz.concepts.time_and_order.lab._cluster import SERVERS, busy_chat
 from dsviz.concepts.time_and_order.lab._properties import CLOCKS, PROMISES
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose
-from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
+from dsviz.grading.kit import Setting, Situation, hidden, situations
 from dsviz.sim.faults import ClockSkew, Partition
 
 _TEXT = feedback_text(__file__)
@@ -35,8 +34,6 @@ BLACKOUT = Situation(
         ClockSkew("a", -100, at + 5),
     ],
 )
-MOVES = (Lose(), Late(ms=(40, 120)), Kill(power=True), Isolate((60,), among=SERVERS))
-AIMED = Attack(Adversary(SERVERS, MOVES, cases=6, until=140, reach=80), starts=(SKEWED,))
 
 TIMESTAMPS = situations(
     RUNS, "hybrid logical clocks", 2,
@@ -47,7 +44,7 @@ DELIVERY = situations(
     RUNS, "causal delivery", 2,
     scripts.CONVERSATION, scripts.OVERTAKEN, scripts.REVERSED, scripts.DUPLICATED,
     scripts.CONCURRENT, scripts.OLDER_LAST, scripts.ORPHANED, scripts.BOTH_LOST,
-    scripts.FORGOTTEN, scripts.REPLAYED, scripts.INTERRUPTED, SKEWED, PARTITION, BLACKOUT, AIMED,
+    scripts.FORGOTTEN, scripts.REPLAYED, scripts.INTERRUPTED, SKEWED, PARTITION, BLACKOUT,
 )  # fmt: skip
 GRADED = (TIMESTAMPS, DELIVERY, situations(READ_ONLY, "cheap reads", 1, scripts.READS))
 HIDDEN = hidden(RUNS, "all rules, hidden seeds", 3, TIMESTAMPS, DELIVERY)
