@@ -18,7 +18,16 @@ from dsviz.concepts.checkpointing.lab._cluster import (
     Log,
     cluster,
 )
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Fault, Pause, PowerLoss
@@ -83,10 +92,19 @@ def _search(name: str, model: FaultModel, logs: Contents, runs: int = 0) -> Sear
     return Search(name, partial(recovery, contents=logs), model, properties, runs)
 
 
+_LONG_LOGS = partial(contents, length=10 * LENGTH)
+
+
+def backlog(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a run with extra time, because each barrier that has piled up needs its syncs."""
+    return recovery(classes, seed, 2 * over, _LONG_LOGS)
+
+
 SEARCHES = (
-    _search("restarts", RESTARTS, contents, runs=480),
-    _search("recovery", MODEL, contents, runs=120),
+    _search("restarts", RESTARTS, contents, runs=950),
+    _search("recovery", MODEL, contents, runs=400),
     odd_values(_search("restarts", RESTARTS, partial(contents, odd=True)), 30),
     # The faults come just after barrier 100.
-    long_runs(_search("restarts", RESTARTS, partial(contents, length=10 * LENGTH)), 6, times=33),
+    long_runs(_search("restarts", RESTARTS, _LONG_LOGS), 12, times=33),
+    long_outages(replace(_search("recovery", MODEL, _LONG_LOGS), cluster=backlog), 15),
 )

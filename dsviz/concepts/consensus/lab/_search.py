@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
 from math import inf
 from random import Random
 from typing import Any
@@ -22,6 +23,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
     starts,
@@ -91,9 +93,13 @@ def elections(classes: Classes, seed: int, over: float) -> Scenario:
 
 
 def logs(classes: Classes, seed: int, over: float) -> Scenario:
-    """Return requests during the faults, and a read soon after them."""
+    """Return requests during the faults, some of them retried, and a read soon after them."""
     reader = App(operations=(Op("read", "log", to="s1", at=over + 60),), timeout=5000.0)
-    return _servers(classes, over + 170, client=_traffic(seed, over), reader=reader)
+    random = Random(f"{seed}/retried")
+    times = sorted(random.sample(range(60, MODEL.until), random.choice((0, 1, 3))))
+    writes = tuple(Op("write", "log", f"x{at}", "s1", at) for at in times)
+    app = App(operations=writes, timeout=5000.0)
+    return _servers(classes, over + 170, client=_traffic(seed, over), app=app, reader=reader)
 
 
 def steady(classes: Classes, seed: int, over: float) -> Scenario:
@@ -104,12 +110,12 @@ def steady(classes: Classes, seed: int, over: float) -> Scenario:
     return run.branch(*(Delay(over - 80, "app", server, 79, 2) for server in SERVERS))
 
 
-def recovery(classes: Classes, seed: int, over: float) -> Scenario:
+def recovery(classes: Classes, seed: int, over: float, busy: float = inf) -> Scenario:
     """Return requests during the faults, and a last write and read that have to succeed."""
     end = over + RECOVERY + 10
     app = App(operations=(Op("write", "log", "z", "s1", over + 1),), timeout=end)
     reader = App(operations=(Op("read", "log", to="s1", at=end - 80),), timeout=end)
-    return _servers(classes, end, client=_traffic(seed, over), app=app, reader=reader)
+    return _servers(classes, end, client=_traffic(seed, min(over, busy)), app=app, reader=reader)
 
 
 def bare_majority(classes: Classes, seed: int, over: float) -> Scenario:
@@ -155,9 +161,17 @@ _LOGS = Search(
     logs,
     MODEL,
     _SAFE,
-    runs=130,
+    runs=170,
     probes=("read",),
     starts=(*starts(RUNS, CONFLICT, DEPOSED, *REPAIRS), *starts(FIGURE8, ERASED)),
+)
+_RECOVERY = Search(
+    "recovery",
+    recovery,
+    MODEL,
+    (*_SAFE, recovers),
+    runs=90,
+    starts=starts(replace(RUNS, cluster=recovery), *LOGS[1:4], LONGER_BUT_OLDER),
 )
 SEARCHES = (
     Search(
@@ -170,14 +184,9 @@ SEARCHES = (
     ),
     Search("elections", elections, replace(MODEL, until=150), (*ELECTED[:-1], *_VOTES), runs=250),
     _LOGS,
-    Search(
-        "recovery",
-        recovery,
-        MODEL,
-        (*_SAFE, recovers),
-        runs=70,
-        starts=starts(replace(RUNS, cluster=recovery), *LOGS[1:4], LONGER_BUT_OLDER),
-    ),
+    _RECOVERY,
     odd_values(_LOGS, 20, writes=("write",)),
-    long_runs(_LOGS, 6, steady, times=5),
+    long_runs(_LOGS, 12, steady, times=5),
+    # The requests stop early, because a follower is at most dozens of entries behind.
+    long_outages(replace(_RECOVERY, cluster=partial(recovery, busy=500)), 15),
 )

@@ -9,7 +9,7 @@ from random import Random
 from dsviz.concepts.cqrs.lab._cluster import REPLAY, SETTLED, SHOWN, Customer, Operator, Visitor
 from dsviz.concepts.cqrs.lab._invariants import NEW, SHOPS
 from dsviz.concepts.cqrs.lab._search_properties import SAFETY, recovers, retries_are_answered
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs
+from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_outages, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, Fault, PowerLoss, Restart
 from dsviz.sim.network import Network
@@ -21,10 +21,10 @@ _STOPS = ("Crash", "PowerLoss", "Pause")
 _NOISE = ("Cut", "Loss", "Delay", "Duplicate", "Reorder")
 
 
-def _model(longest: int) -> FaultModel:
+def _model(longest: int, stops: tuple[str, ...] = _STOPS) -> FaultModel:
     groups = (
-        Nodes(SHOPS, _STOPS, longest),
-        Nodes(("view",), _STOPS, longest),
+        Nodes(SHOPS, stops, longest),
+        Nodes(("view",), stops, longest),
         Links(between(SHOPS, ("view",)), ("Partition", *_NOISE), longest),
         Links((*between(BUYERS, (*SHOPS, "view")), *between(("op",), ("view",))), _NOISE, longest),
     )
@@ -199,10 +199,13 @@ def _settling(
 
 
 _HISTORY = Search("history", history, SHORT, SAFETY, runs=16)
+_RECOVERY = Search("recovery", recovery, LONG, (*SAFETY, recovers, retries_are_answered), runs=200)
 SEARCHES = (
-    Search("durability", durability, SHORT, SAFETY, runs=220, probes=("read",)),
-    Search("recovery", recovery, LONG, (*SAFETY, recovers, retries_are_answered), runs=150),
+    Search("durability", durability, SHORT, SAFETY, runs=250, probes=("read",)),
+    _RECOVERY,
     _HISTORY,
-    Search("rebuilds", rebuilding, RESTARTS, SAFETY, runs=150),
-    long_runs(_HISTORY, 6, partial(history, counts=(90,)), times=6, bursts=False),
+    Search("rebuilds", rebuilding, RESTARTS, SAFETY, runs=160, probes=("read",)),
+    long_runs(_HISTORY, 12, partial(history, counts=(90,)), times=6, bursts=False),
+    # A long pause would queue more messages than correct code can save before the deadline.
+    long_outages(replace(_RECOVERY, model=_model(250, ("Crash", "PowerLoss"))), 15),
 )

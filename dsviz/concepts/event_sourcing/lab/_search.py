@@ -21,7 +21,16 @@ from dsviz.concepts.event_sourcing.lab._cluster import (
 )
 from dsviz.concepts.event_sourcing.lab._properties import JUDGED, balance_before, one_mail_each
 from dsviz.content._wording import feedback_text
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, Duplicate, Loss
 from dsviz.sim.node import Op
@@ -111,11 +120,14 @@ def backlog(classes: Classes, seed: int, over: float, more: int = 0, gap: int = 
 
 
 def emails(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
-    """Return deposits, often more than the provider remembers, and time to catch up with them."""
+    """Return commands, often more than the provider remembers, and time to catch up with them."""
     random = Random(seed)
     times = sorted(random.sample(range(1, EMAILS.until, 9), random.choice((2, 5, 13, 17))))
     times += range(EMAILS.until, EMAILS.until + 10 * more, 10)
-    work = [Op("deposit", NEW, amount, "h1", at) for amount, at in enumerate(times, 1)]
+    kinds = [("deposit", NEW)]
+    if random.random() < 0.5:  # the feed mixes accounts and types of event
+        kinds += [("withdraw", "a"), ("deposit", "b")]
+    work = [Op(*random.choice(kinds), amount, "h1", at) for amount, at in enumerate(times, 1)]
     return _bank(classes, work, over + SETTLED / 2 + 20 * len(work), without=("h2",))
 
 
@@ -134,9 +146,9 @@ def checkpoint_keeps_up(trace: Trace) -> Verdict:
 
 
 _MONEY = tuple(one for one in JUDGED if one is not one_mail_each)
-_COMMANDS = Search("commands", commands, COMMANDS, _MONEY, runs=330)
-_EMAILS = Search("emails", emails, EMAILS, (*JUDGED[:2], one_mail_each, checkpoint_keeps_up), 110)
-_BACKLOG = Search("backlog", backlog, COMMANDS, _MONEY, runs=30)
+_COMMANDS = Search("commands", commands, COMMANDS, _MONEY, runs=800)
+_EMAILS = Search("emails", emails, EMAILS, (*JUDGED[:2], one_mail_each, checkpoint_keeps_up), 240)
+_BACKLOG = Search("backlog", backlog, COMMANDS, _MONEY, runs=55)
 SEARCHES = (
     _COMMANDS,
     _EMAILS,
@@ -146,11 +158,13 @@ SEARCHES = (
     # Commands that pile up conflict with each other, so they get no deadline.
     long_runs(
         replace(_BACKLOG, waived=("goes on",)),
-        6,
+        12,
         partial(backlog, more=105, gap=16),
         times=8,
         bursts=False,
     ),
     # Many late emails would push the recent ones out of the provider's memory.
-    long_runs(_EMAILS, 6, partial(emails, more=105), times=8, late=False),
+    long_runs(_EMAILS, 12, partial(emails, more=105), times=8, late=False),
+    long_outages(_COMMANDS, 15),
+    long_outages(_EMAILS, 15, times=3),
 )

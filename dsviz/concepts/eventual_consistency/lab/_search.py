@@ -8,7 +8,16 @@ from random import Random
 from dsviz.concepts.eventual_consistency.lab._cluster import SITES, Roams
 from dsviz.concepts.eventual_consistency.lab._invariants import WITHIN, replies_are_true
 from dsviz.concepts.eventual_consistency.lab._properties import sites_converge
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.sim.network import Network
@@ -35,7 +44,8 @@ def _shop(classes: Classes, seed: int, last_reads: float, end: float, more: int 
     sites = (*SITES, *random.choice(SITES) * random.choice((0, 0, 9)))
     kinds = ("add", "add", "remove", *("read",) * random.randint(0, 3))
     nodes: dict[str, Node] = {}
-    for name in ("cat", "dan", "fay")[: random.randint(1, 3)]:
+    clients = random.choice((1, 2, 3) if more else (1, 2, 3, 5))  # many reads can wait at once
+    for name in ("cat", "dan", "fay", "gus", "hal")[:clients]:
         work = []
         count = random.choice((3, 6, 10)) + more
         for at in sorted(random.sample(range(1, MODEL.until + 20 + 7 * more), count)):
@@ -62,10 +72,12 @@ def convergence(classes: Classes, seed: int, over: float) -> Scenario:
 
 
 _SAFETY = (no_errors, replies_are_true)
-_CHANGES = Search("changes", changes, MODEL, _SAFETY, runs=280)
+_CHANGES = Search("changes", changes, MODEL, _SAFETY, runs=440, probes=("read",))
+_CONVERGENCE = Search("convergence", convergence, MODEL, (*_SAFETY, sites_converge), runs=55)
 SEARCHES = (
     _CHANGES,
-    Search("convergence", convergence, MODEL, (*_SAFETY, sites_converge), runs=25),
+    _CONVERGENCE,
     odd_values(_CHANGES, 30, writes=("add", "remove"), values=("", "a1", "a10")),
-    long_runs(_CHANGES, 6, partial(changes, more=120)),
+    long_runs(_CHANGES, 12, partial(changes, more=120)),
+    long_outages(_CONVERGENCE, 15),
 )

@@ -19,6 +19,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
     starts,
@@ -221,14 +222,16 @@ _DEEP = starts(
     replace(RUNS, cluster=safety),
     *(replace(one, setting=None) for one in (SLEEPS, RESTARTED, LATE_VOTES[0], *LATE_LOGS[:2])),
 )
-_SAFETY = Search("safety", safety, SAFETY, ALL, runs=85, probes=("read",), starts=_DEEP)
+_SAFETY = Search("safety", safety, SAFETY, ALL, runs=100, probes=("read",), starts=_DEEP)
+_RECOVERY = Search("recovery", recovery, LIVENESS, (*ALL, checks.recovers), runs=60)
 SEARCHES = (
     Search("storage", storage, _alone("storage", 150), (no_errors, *STORING), runs=120),
     Search("monitor", monitor, _alone("m1", 600), (no_errors, *VOTING), runs=180),
     _SAFETY,
-    Search("logs", logs, LOGS, ALL, runs=85, probes=("read",)),
-    Search("leases", leases, SAFETY, ALL, runs=75, probes=("read",)),
-    Search("recovery", recovery, LIVENESS, (*ALL, checks.recovers), runs=45),
+    Search("logs", logs, LOGS, ALL, runs=100, probes=("read",)),
+    Search("leases", leases, SAFETY, ALL, runs=90, probes=("read",)),
+    _RECOVERY,
     odd_values(_SAFETY, 20, writes=("write",), values=("",)),
-    long_runs(_SAFETY, 8, steady, times=4),
+    long_runs(_SAFETY, 16, steady, times=4),
+    long_outages(_RECOVERY, 15, times=4),
 )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from dsviz.concepts.idempotence.lab import _invariants as invariants
@@ -17,7 +18,17 @@ from dsviz.concepts.idempotence.lab._cluster import (
     cluster,
 )
 from dsviz.concepts.idempotence.lab._properties import PROMISES
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
+from dsviz.grading._search.model import end_of
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Delay, Fault
 from dsviz.sim.node import Op
@@ -45,6 +56,28 @@ def _one_message(faults: Sequence[Fault]) -> bool:
 
 EXPIRY = FaultModel(
     (Links(_LINKS, ("Delay",), 1000),), until=130, timeouts=(KEEP, KEEP), allows=_one_message
+)
+
+
+def _over_by(time: float, faults: Sequence[Fault]) -> bool:
+    return all(end_of(fault) <= time for fault in faults)
+
+
+#: Even the first purchase has three attempts left after the longest outage.
+OUTAGES = replace(
+    MODEL,
+    groups=(*MODEL.groups[:2], Links(_LINKS, ("Partition", "Cut"), 90)),
+    allows=partial(_over_by, 440),
+)
+#: One server's requests grow too old while the other finishes them. No key expires meanwhile.
+STRAGGLER = FaultModel(
+    (
+        Nodes(APIS[:1], ("Pause",), 700),
+        Links(between(APIS[:1], ("db", "psp")), ("Cut", "Loss"), 700),
+    ),
+    until=90,
+    timeouts=(invariants.OLD,),
+    allows=partial(_over_by, KEEP - 20),
 )
 
 
@@ -91,10 +124,12 @@ class Insistent(Careless):
 
 
 _ALL = (*PROMISES, invariants.buyer_is_answered_once)
-_FAULTS = Search("faults", shop, MODEL, (*_ALL, invariants.reused_keys_fail), runs=500)
+_FAULTS = Search("faults", shop, MODEL, (*_ALL, invariants.reused_keys_fail), runs=900)
 SEARCHES = (
     _FAULTS,
-    Search("expiry", shop, EXPIRY, _ALL, runs=150),
+    Search("expiry", shop, EXPIRY, _ALL, runs=500),
     odd_values(_FAULTS, 30, writes=("buy", "pay"), values=(0,)),
-    long_runs(replace(_FAULTS, model=CLOSING), 5, busy_shop, times=1, late=False),
+    long_runs(replace(_FAULTS, model=CLOSING), 10, busy_shop, times=1, late=False),
+    Search("outages of one server", shop, STRAGGLER, _ALL, runs=150, is_extreme=True),
+    long_outages(replace(_FAULTS, model=OUTAGES), 100, times=5),
 )

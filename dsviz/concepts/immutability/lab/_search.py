@@ -9,7 +9,16 @@ from random import Random
 from dsviz.concepts.immutability.lab._cluster import SETTLED, Reads, browsing
 from dsviz.concepts.immutability.lab._invariants import KEEP, LEASE
 from dsviz.concepts.immutability.lab._properties import PROMISES
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
@@ -51,13 +60,15 @@ def pins(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(browsing(len(READERS), classes, seed, over), duration=over + LEASE + KEEP)
 
 
-_APPENDS = Search("appends", appends, MODEL, PROMISES, runs=500, waived=("goes on",))
-_PINS = Search("pins", pins, PINS, PROMISES[:2], runs=200)
+_APPENDS = Search("appends", appends, MODEL, PROMISES, runs=750, waived=("goes on",))
+_PINS = Search("pins", pins, PINS, PROMISES[:2], runs=280)
+_RECOVERY = Search("recovery", appends, RECOVERY, PROMISES, runs=220)
 SEARCHES = (
     _APPENDS,
-    Search("recovery", appends, RECOVERY, PROMISES, runs=100),
+    _RECOVERY,
     _PINS,
     odd_values(_APPENDS, 30, writes=("write",), values=("", "a", "a10")),
-    long_runs(_APPENDS, 8, partial(appends, more=60), times=20),
-    long_runs(_PINS, 6),
+    long_runs(_APPENDS, 16, partial(appends, more=60), times=20),
+    long_runs(_PINS, 12),
+    long_outages(replace(_RECOVERY, model=replace(MODEL, groups=(_CRASHES,))), 15),
 )

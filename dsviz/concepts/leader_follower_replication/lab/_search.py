@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import pairwise
+from math import inf
 from random import Random
 
 from dsviz.concepts.leader_follower_replication.lab import _search_properties as own
@@ -26,6 +27,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
     starts,
@@ -154,7 +156,7 @@ def steady(classes: Classes, seed: int, over: float) -> Scenario:
     return _inspecting(run, [over + 10])
 
 
-def recovery(classes: Classes, seed: int, over: float) -> Scenario:
+def recovery(classes: Classes, seed: int, over: float, busy: float = inf) -> Scenario:
     """Return short epochs, and last writes that have to succeed with only two of the servers."""
     random = Random(seed)
     ctl, writes, faults = _epochs(random, random.randint(1, 4), 20, Crash)
@@ -165,7 +167,9 @@ def recovery(classes: Classes, seed: int, over: float) -> Scenario:
         faults.append(Partition(absent, (*voters, "ctl"), at))
     else:
         faults.append(Crash(random.choice(SERVERS), calm))
-    writes += range(int(at) + _LEADS, int(calm) + 100, 25) if random.random() < 0.3 else ()
+    writes += (
+        range(int(at) + _LEADS, int(min(calm + 100, busy)), 25) if random.random() < 0.3 else ()
+    )
     writes += [calm + SETTLED + 1] * random.randint(1, 3)
     return _cluster(classes, random, ctl, writes, calm + SETTLED + 170).branch(*faults)
 
@@ -177,20 +181,25 @@ _DEEP = starts(
     replace(RUNS, cluster=inspected),
     *(replace(one, setting=None) for one in (STALE_ACK, REELECTED)),
 )
-_EPOCHS = Search("epochs", epochs, _model(_STOPS, 130, 70, 10, 45), DURABLE, runs=230)
+_EPOCHS = Search("epochs", epochs, _model(_STOPS, 130, 70, 10, 45), DURABLE, runs=390)
 _FAILOVERS = Search(
     "failovers",
     failovers,
     _model(_STOPS, 200, 350, 70, 110),
     DURABLE,
-    runs=24,
+    runs=42,
     starts=_DEEP,
+)
+_RECOVERY = Search(
+    "recovery", recovery, _model(("Crash",), 120, 200, 10, 70), (*SAFETY, goes_on), runs=60
 )
 SEARCHES = (
     _EPOCHS,
     _FAILOVERS,
-    Search("recovery", recovery, _model(("Crash",), 120, 200, 10, 70), (*SAFETY, goes_on), runs=30),
+    _RECOVERY,
     odd_values(_EPOCHS, 20, writes=("write",), values=("",)),
-    long_runs(_EPOCHS, 4, partial(epochs, more=14), times=6),
-    long_runs(_FAILOVERS, 6, steady, times=5, bursts=False),
+    long_runs(_EPOCHS, 8, partial(epochs, more=14), times=6),
+    long_runs(_FAILOVERS, 12, steady, times=5, bursts=False),
+    # The writes stop early, or a correct repair of all that was missed could take too long.
+    long_outages(replace(_RECOVERY, cluster=partial(recovery, busy=300)), 15),
 )

@@ -15,7 +15,16 @@ from dsviz.concepts.producer_acks.lab._invariants import ANSWERED_WITHIN, follow
 from dsviz.concepts.producer_acks.lab._properties import failed_means_absent
 from dsviz.concepts.producer_acks.lab._step_properties import followers_rejoin
 from dsviz.content._wording import feedback_text
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading._search.runs import Start
 from dsviz.grading.kit import Situation, promises
 from dsviz.grading.kit.declare import Cluster
@@ -196,32 +205,33 @@ _COMMITS = Search(
     commits,
     MODEL,
     _SAFETY,
-    runs=105,
+    runs=270,
     probes=("read",),
     starts=(
         *_early(commits, *_DEEP, *situations.ELECTS[1:5], situations.LEADS_AGAIN),
         *(Start(commits, faults) for faults in (_suspected, _relapses) * 2),
     ),
 )
+_RECOVERY = Search(
+    "recovery",
+    recovery,
+    RECOVERABLE,
+    (*_SAFETY, checks.last_writes_succeed, promises.acked_records_survive, all_rejoin),
+    runs=160,
+    starts=(
+        *_early(recovery, *_DEEP, situations.ELECTS[6]),
+        *(Start(recovery, faults) for faults in (_suspected, _relapses)),
+    ),
+)
 SEARCHES = (
     _COMMITS,
-    Search(
-        "recovery",
-        recovery,
-        RECOVERABLE,
-        (*_SAFETY, checks.last_writes_succeed, promises.acked_records_survive, all_rejoin),
-        runs=50,
-        starts=(
-            *_early(recovery, *_DEEP, situations.ELECTS[6]),
-            *(Start(recovery, faults) for faults in (_suspected, _relapses)),
-        ),
-    ),
+    _RECOVERY,
     Search(
         "outcomes",
         outcomes,
         LONG,
         (no_errors, follows_the_protocol, *_READS),
-        runs=36,
+        runs=90,
         starts=_early(outcomes, *situations.KNOWS),
     ),
     Search(
@@ -229,7 +239,7 @@ SEARCHES = (
         equal_values,
         replace(RECOVERABLE, groups=(Nodes(BROKERS, ("Pause",), 200),), until=100),
         (no_errors, checks.equal_values_survive),
-        runs=5,
+        runs=10,
     ),
     Search(
         "backlog",
@@ -239,5 +249,6 @@ SEARCHES = (
         runs=3,
     ),
     odd_values(_COMMITS, 15, writes=("write",)),
-    long_runs(_COMMITS, 6, steady, times=5),
+    long_runs(_COMMITS, 12, steady, times=5),
+    long_outages(_RECOVERY, 15, times=4),
 )

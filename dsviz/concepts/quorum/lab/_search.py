@@ -209,17 +209,17 @@ def outages(classes: Classes, seed: int, over: float) -> Scenario:
 
 SAFETY = (no_errors, quorums_hold, linearizable)
 _RACES = Search(
-    "three replicas", partial(races, 3), _model(3, 100, (1, 5, 20)), SAFETY, 190, ("read",)
+    "three replicas", partial(races, 3), _model(3, 100, (1, 5, 20)), SAFETY, 340, ("read",)
 )
 _HISTORIES = Search("long histories", histories, _model(3, 60, (1,), until=400), SAFETY, 8)
 SEARCHES = (
     _RACES,
-    Search("five replicas", partial(races, 5), _model(5, 100, (1, 5, 20)), SAFETY, 100, ("read",)),
-    Search("interrupted writes", recoveries, _model(3, 40, (5, 20)), SAFETY, 100, ("read",)),
+    Search("five replicas", partial(races, 5), _model(5, 100, (1, 5, 20)), SAFETY, 170, ("read",)),
+    Search("interrupted writes", recoveries, _model(3, 40, (5, 20)), SAFETY, 180, ("read",)),
     Search("many requests", crowds, _model(3, 60, (1,)), SAFETY, 6),
     _HISTORIES,
     # Syncs are fast here, or the queue at a slow disk could make correct code miss the deadline.
-    Search("outages", outages, _model(3, 600, (1,)), (*SAFETY, answers_in_time, retries_stop), 112),
+    Search("outages", outages, _model(3, 600, (1,)), (*SAFETY, answers_in_time, retries_stop), 250),
     odd_values(_RACES, 20, keys=PREFIXES),
-    long_runs(_HISTORIES, 6, partial(histories, more=70), times=3),
+    long_runs(_HISTORIES, 12, partial(histories, more=70), times=3),
 )

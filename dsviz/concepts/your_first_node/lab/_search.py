@@ -25,7 +25,8 @@ OUTAGES = FaultModel((Links(between(("s1",), ("client",)), ("Cut",), 1500),), un
 def cluster(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
     """Return up to twelve sales and `more`, some of which overlap or have the same amount."""
     random = Random(seed)
-    times = sorted(random.choices(range(1, 150 + 9 * more), k=random.randint(1, 12) + more))
+    gap = 1 if more else random.choice((1, 1, 1, 49))  # a wide one makes sales simultaneous
+    times = sorted(random.choices(range(1, 150 + 9 * more, gap), k=random.randint(1, 12) + more))
     sales = [Op("sale", "", random.choice((5, 5, 12, 30)), "client", at) for at in times]
     end = max(over, times[-1]) + WITHIN + random.choice((0, random.randint(0, 100)))
     end += 4 * more  # an outage can leave a backlog, and each sale needs its syncs
@@ -34,10 +35,10 @@ def cluster(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario
     return replace(run, nodes={**run.nodes, "user": user}, duration=end + 10)
 
 
-_FAULTS = Search("faults", cluster, MODEL, JUDGED, runs=250)
+_FAULTS = Search("faults", cluster, MODEL, JUDGED, runs=1250)
 SEARCHES = (
     _FAULTS,
-    Search("outages", cluster, OUTAGES, JUDGED, runs=12),
-    odd_values(_FAULTS, 30, writes=("sale",), values=(0,)),
-    long_runs(_FAULTS, 6, partial(cluster, more=140), bursts=False),
+    Search("outages", cluster, OUTAGES, JUDGED, runs=50),
+    odd_values(_FAULTS, 90, writes=("sale",), values=(0,)),
+    long_runs(_FAULTS, 12, partial(cluster, more=140), bursts=False),
 )
