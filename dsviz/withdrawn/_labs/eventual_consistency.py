@@ -2,8 +2,13 @@
 
 from __future__ import annotations
 
-from dsviz.concepts.eventual_consistency.lab._situations import CALM, CROWD, RUNS
-from dsviz.grading.kit import situations
+from collections.abc import Iterator
+
+from dsviz.concepts.eventual_consistency.lab._cluster import SITES
+from dsviz.concepts.eventual_consistency.lab._situations import CALM, CROWD, CROWDED, RUNS, STATE
+from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, Setting, situations
+from dsviz.grading.lab import Case, Classes
 from dsviz.withdrawn._old_messages import Renamed
 from dsviz.withdrawn._version1 import Version1
 
@@ -16,4 +21,30 @@ VERSION1 = Version1(
     messages=(
         Renamed("state", "state", {"marks": "added", "removed": "tombstones", "seen": "vector"}),
     ),
+)
+
+
+# Released names that no check uses.
+class CrowdAttack(Attack):
+    """An attack whose runs all have the crowded cart, whatever the setting of its check."""
+
+    def cases(self, setting: Setting, classes: Classes, seed: int) -> Iterator[Case]:
+        return super().cases(CROWDED, classes, seed)
+
+
+AIMED = CrowdAttack(
+    Adversary(
+        SITES,
+        (
+            Lose(STATE),
+            Late(STATE, (30, 110)),
+            Repeat(STATE),
+            Kill((3, 50), power=True),
+            Isolate((60, 110), among=SITES),
+        ),
+        cases=9,
+        since=20,
+        until=150,
+        reach=40,
+    )
 )

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from dsviz.concepts.idempotence.lab._cluster import APIS, BEGIN, KEEP
 from dsviz.concepts.idempotence.lab._situations import CALM, RUNS, SMALLER
-from dsviz.grading.kit import situations
+from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, situations
 from dsviz.withdrawn._old_messages import Renamed
 from dsviz.withdrawn._version1 import Version1
 
@@ -26,3 +28,16 @@ VERSION1 = Version1(
     ),
     spared=(SMALLER.name,),
 )
+
+# Released names that no check uses.
+AIMED = Attack(
+    Adversary(
+        APIS,
+        (Lose(), Late(ms=(30, 120)), Repeat(), Kill((5, 100)), Freeze((60,))),
+        cases=26,
+        since=BEGIN,
+        until=BEGIN + 80,
+        reach=70,
+    )
+)
+AIMED_LATE = Attack(Adversary(APIS, (Late(ms=(700, KEEP + 100)),), cases=6, depth=1))

@@ -7,8 +7,10 @@ from dsviz.concepts.producer_batching.lab._situations import (
     FLUSH_AT_LIMIT,
     NO_FLUSH,
     SENDS_AGAIN,
+    WIRED,
 )
-from dsviz.grading.kit import situations
+from dsviz.grading.adversary import Adversary, Late, Lose, Repeat
+from dsviz.grading.kit import Attack, situations
 from dsviz.withdrawn._old_messages import Renamed
 from dsviz.withdrawn._version1 import Version1
 
@@ -31,4 +33,16 @@ VERSION1 = Version1(
         Renamed("unsure", "unknown"),
     ),
     spared=(FLUSH_AT_LIMIT.name,),
+)
+
+# Released names that no check uses.
+AIMED = Attack(
+    Adversary(
+        ("p",),
+        (Lose(WIRED), Late(WIRED, (30, 70, 200)), Repeat(WIRED)),
+        cases=18,
+        since=100,
+        reach=100,
+    ),
+    SENDS_AGAIN[1:3],
 )

@@ -28,7 +28,6 @@ class Consumer:
     an `assigned` from before one. A consumer may accept or ignore such a message.
     """
 
-    started: Any = None  # as its polls say
     epoch: int = 0
     revoked: set[Any] = field(default_factory=set)  # epochs
     released: set[Any] = field(default_factory=set)
@@ -36,6 +35,7 @@ class Consumer:
     running: set[tuple[Any, Any]] = field(default_factory=set)
     lost: set[Any] = field(default_factory=set)  # `first` of each assignment without an offset
     unreported: Step | None = None
+    started: Any = None  # as its polls say
 
     def follow(self, step: Step) -> Verdict | None:
         """Note one of its steps, and return the violation that it is, if any."""
