@@ -25,6 +25,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
     starts,
@@ -41,7 +42,9 @@ MODEL = FaultModel(
         Nodes(BROKERS, ("Crash", "PowerLoss", "TornWrite", "Pause"), 180, may_stay_down=True),
         Links(between(BROKERS, (*BROKERS, "ctl")), _LINK_FAULTS, 180),
         Links(between(BROKERS, BROKERS), ("Partition", "Cut", "Delay"), 180),
-        Links(between(BROKERS, ("p1", "p2")), ("Cut", "Loss", "Duplicate", "Reorder"), 180),
+        Links(
+            between(BROKERS, ("p1", "p2")), ("Cut", "Loss", "Delay", "Duplicate", "Reorder"), 180
+        ),
     ),
     until=150,
     timeouts=(15, 80, 100),
@@ -159,19 +162,15 @@ _SAFETY = Search(
     safety,
     MODEL,
     SAFETY,
-    runs=130,
+    runs=210,
     probes=("read",),
     starts=starts(replace(RUNS, cluster=safety), *_DEEP),
 )
+_RECOVERY = Search("recovery", recovery, MODEL, (*SAFETY, *LIVENESS), runs=75, probes=("read",))
 SEARCHES = (
     _SAFETY,
-    Search(
-        "recovery",
-        recovery,
-        MODEL,
-        (*SAFETY, *LIVENESS),
-        runs=35,
-    ),
+    _RECOVERY,
     odd_values(_SAFETY, 30, writes=("produce",), values=("",)),  # the checks need distinct values
-    long_runs(_SAFETY, 6, long_log, times=5),
+    long_runs(_SAFETY, 12, long_log, times=5),
+    long_outages(_RECOVERY, 15),
 )

@@ -20,8 +20,10 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
 )
+from dsviz.grading._search.model import end_of
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, Delay, Duplicate, Fault, Loss, Pause, PowerLoss, Reorder, Restart
 from dsviz.sim.node import Op
@@ -166,6 +168,18 @@ def outages(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(shop, faults=cuts)
 
 
+def slow_links(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return several slow links at once, whose messages arrive after the shop has moved on."""
+    random, faults = Random(seed), list[Fault]()
+    orders = _orders(random, random.choice((3, 6, 12)), 100, random.choice((0, 0.3)))
+    for talk in random.sample(list(dict.fromkeys(_TALKS)), random.randint(1, 3)):
+        senders, receivers = random.sample(talk, 2)
+        kind, ms = random.choice((Delay, Delay, Reorder)), random.randint(40, 300)
+        when = random.randint(0, 100), random.randint(20, 200)
+        faults += (kind(ms, src, dst, *when) for src in senders for dst in receivers)
+    return _shop(classes, orders, max(over, *map(end_of, faults)) + 250).branch(*faults)
+
+
 # It leaves out the deadlines, which allow for a backlog of only a dozen orders.
 _SALE = Search(
     "sale",
@@ -174,11 +188,15 @@ _SALE = Search(
     (*SEATING, money_is_right, mailed_once),
     runs=0,
 )
+_EMAILS = Search("emails", emails, _MAILER, EMAILS, runs=90)
+_BLIPS = FaultModel((Nodes(("cashier", "mailer"), _STOPS, 30),), until=220)
 SEARCHES = (
-    Search("seats", seats, _SERVICE, SEATING, runs=50, probes=("order",)),
-    Search("payments", payments, _SAGA, PAYMENTS, runs=90),
-    Search("emails", emails, _MAILER, EMAILS, runs=45),
-    Search("restarts", restarts, replace(_MAILER, since=150, until=330), EMAILS, runs=20),
-    Search("outages", outages, _ALL, EMAILS, runs=45),
-    long_runs(_SALE, 6, times=8),
+    Search("seats", seats, _SERVICE, SEATING, runs=90, probes=("order",)),
+    Search("payments", payments, _SAGA, PAYMENTS, runs=170),
+    _EMAILS,
+    Search("restarts", restarts, replace(_MAILER, since=150, until=330), EMAILS, runs=40),
+    Search("outages", outages, _ALL, EMAILS, runs=100),
+    long_runs(_SALE, 12, times=8),
+    Search("slow links", slow_links, _BLIPS, _SALE.properties, runs=80, is_extreme=True),
+    long_outages(replace(_EMAILS, model=replace(_SAGA, groups=_SAGA.groups + _MAILER.groups)), 15),
 )

@@ -21,6 +21,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
     starts,
@@ -203,21 +204,24 @@ SAFETY = (
     keeps_what_it_announced,
 )
 _DEEP = starts(replace(RUNS, cluster=failovers), *KEPT, STALE, *READS)
-_FAILOVERS = Search("failovers", failovers, MODEL, SAFETY, runs=35, probes=("read",), starts=_DEEP)
+_FAILOVERS = Search("failovers", failovers, MODEL, SAFETY, runs=65, probes=("read",), starts=_DEEP)
+_RECOVERY = Search("recovery", recovery, MODEL, (*SAFETY, own.recovers), runs=60)
 SEARCHES = (
     Search("bursts", bursts, FaultModel((), until=0), SAFETY, runs=1),
-    Search("leases", leases, LEASES, SAFETY, runs=25),
+    Search("leases", leases, LEASES, SAFETY, runs=40, probes=("read",)),
     # This workload has faults of its own, and its start adds no others.
     Search(
         "elections",
         elections,
         ELECTIONS,
         SAFETY,
-        runs=124,
+        runs=180,
+        probes=("write",),
         starts=(Start(elections, lambda seed: ()),),
     ),
     _FAILOVERS,
-    Search("recovery", recovery, MODEL, (*SAFETY, own.recovers), runs=30),
+    _RECOVERY,
     odd_values(_FAILOVERS, 30, writes=("write",)),
-    long_runs(_FAILOVERS, 6, long_wal, times=4, bursts=False),
+    long_runs(_FAILOVERS, 12, long_wal, times=4, bursts=False),
+    long_outages(_RECOVERY, 15),
 )

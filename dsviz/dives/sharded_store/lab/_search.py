@@ -28,6 +28,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
 )
@@ -97,7 +98,10 @@ def _shard(
 def _few_adds(random: Random, until: float) -> dict[str, Sequence[int]]:
     """Return the times of a few increments. Some are concurrent, and some runs soon fall idle."""
     last = random.choice((300, 1500, int(until)))
-    return {name: random.sample(range(1, last), random.randint(1, 3)) for name in ("app", "web")}
+    first = last - 6 if random.random() < 0.2 else 1  # all of them are then in flight together
+    return {
+        name: random.sample(range(first, last), random.randint(1, 3)) for name in ("app", "web")
+    }
 
 
 def splits(classes: Classes, seed: int, over: float) -> Scenario:
@@ -172,12 +176,14 @@ SAFETY: tuple[Property, ...] = (
 LIVE = (*SAFETY, leader_answers)
 _ODD_COUNTS = tuple(partial(counts_are_right, key=key) for key in PREFIXES[: len(KEYS)])
 PLACED = (no_errors, copies_have_their_place)
-_SPLITS = Search("splits", splits, MODEL, SAFETY, runs=85, probes=("get",))
+_SPLITS = Search("splits", splits, MODEL, SAFETY, runs=180, probes=("get",))
+_RECOVERY = Search("recovery", recovery, MODEL, LIVE, runs=70)
 SEARCHES = (
     Search("placements", placements, FaultModel((), until=0), PLACED, runs=20),
     _SPLITS,
-    Search("recovery", recovery, MODEL, LIVE, runs=26),
-    Search("busy", busy, FaultModel((replace(CLIENTS, longest=600),), until=600), LIVE, runs=2),
+    _RECOVERY,
+    Search("busy", busy, FaultModel((replace(CLIENTS, longest=600),), until=600), LIVE, runs=4),
     odd_values(replace(_SPLITS, properties=(no_errors, *_ODD_COUNTS)), 30, keys=PREFIXES),
-    long_runs(_SPLITS, 6, long_log, times=3),
+    long_runs(_SPLITS, 12, long_log, times=3),
+    long_outages(_RECOVERY, 15, times=4),
 )

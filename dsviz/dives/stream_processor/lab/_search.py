@@ -34,6 +34,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     starts,
 )
@@ -212,7 +213,7 @@ SEARCHES = (
         job,
         COMMITS,
         _RULES,
-        runs=85,
+        runs=105,
         starts=starts(_JOB, _cut("ctl", "out"), _cut("out", "ctl"), NIGHT[3], _LOSSY),
     ),
     Search(
@@ -220,10 +221,12 @@ SEARCHES = (
         job,
         CHECKPOINTS,
         _RULES,
-        runs=88,
+        runs=110,
         starts=starts(_JOB, *COUNTS[1:], *DECIDES[:2], LEFTOVERS[1], NIGHT[2]),
     ),
-    Search("late", old_job, LATE, _RULES, runs=12),
+    Search("late", old_job, LATE, _RULES, runs=18),
     _RECOVERIES,
-    long_runs(replace(_RECOVERIES, properties=(*_SAFETY, _ALL_COUNTED)), 6, long_job, times=35),
+    long_runs(replace(_RECOVERIES, properties=(*_SAFETY, _ALL_COUNTED)), 12, long_job, times=35),
+    # Commits are spared, because a longer `BACKLOG` could make correct code miss rule 7.
+    long_outages(Search("checkpoints", job, CHECKPOINTS, _RULES, runs=0), 15, times=4),
 )

@@ -29,6 +29,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
 )
@@ -231,8 +232,9 @@ SAFETY = (
     invariants.names_the_leader,
     invariants.syncs_what_it_recovers,
 )
-_REQUESTS = Search("requests", requests, replace(GLITCHES, since=80, until=160), SAFETY, runs=12)
-_LOGS = Search("logs", logs, MODEL, SAFETY, runs=42)
+_REQUESTS = Search("requests", requests, replace(GLITCHES, since=80, until=160), SAFETY, runs=20)
+_LOGS = Search("logs", logs, MODEL, SAFETY, runs=70)
+_RECOVERY = Search("recovery", recovery, MODEL, (*SAFETY, recovers), runs=45)
 SEARCHES = (
     _REQUESTS,
     # These two workloads have faults of their own, and their starts add no others.
@@ -245,10 +247,11 @@ SEARCHES = (
         starts=(Start(elections, lambda seed: ()),),
     ),
     Search(
-        "rejoins", rejoins, GLITCHES, SAFETY, runs=50, starts=(Start(rejoins, lambda seed: ()),)
+        "rejoins", rejoins, GLITCHES, SAFETY, runs=75, starts=(Start(rejoins, lambda seed: ()),)
     ),
     _LOGS,
-    Search("recovery", recovery, MODEL, (*SAFETY, recovers), runs=28),
+    _RECOVERY,
     odd_values(_REQUESTS, 30, writes=("put",), values=("",), keys=PREFIXES),  # VALUES has 0
-    long_runs(_LOGS, 6, long_log, times=5, bursts=False),
+    long_runs(_LOGS, 12, long_log, times=5, bursts=False),
+    long_outages(_RECOVERY, 15),
 )

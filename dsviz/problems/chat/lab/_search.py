@@ -9,7 +9,7 @@ from random import Random
 
 from dsviz.check.verdict import Verdict
 from dsviz.grading._budgets import internal_messages
-from dsviz.grading._search import Links, Nodes, Search, between, long_runs
+from dsviz.grading._search import Links, Nodes, Search, between, long_outages, long_runs
 from dsviz.grading._search.model import ON_LINKS
 from dsviz.grading._search.runs import Cluster, Start
 from dsviz.grading.properties import no_errors
@@ -205,12 +205,14 @@ def _search(name: str, cluster: Cluster, runs: int) -> Search:
 
 
 _FEW = _search("few chats", few_chats, 140)
+_MANY = _search("many chats", many_chats, 180)
 SEARCHES = (
     _FEW,
-    _search("many chats", many_chats, 180),
+    _MANY,
     # With faults, the text allows only eight messages from each phone.
-    long_runs(_FEW, 4, times=5, bursts=False),
+    long_runs(_FEW, 8, times=5, bursts=False),
     long_runs(
-        replace(_FEW, name="one chat", model=replace(MODEL, groups=())), 2, long_chat, bursts=False
+        replace(_FEW, name="one chat", model=replace(MODEL, groups=())), 4, long_chat, bursts=False
     ),
+    long_outages(_MANY, 15),
 )

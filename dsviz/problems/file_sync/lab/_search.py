@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from functools import partial
 from reprlib import repr as brief
 
-from dsviz.grading._search import long_runs, odd_values
+from dsviz.grading._search import long_outages, long_runs, odd_values
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -113,6 +114,8 @@ SEARCHES = (
     odd_values(_EVERYDAY, 25, cluster=partial(everyday, names=("0", "1", "01", "10", "11", "110"))),
     # With a resent one, these are the 18 saves that the text allows.
     long_runs(
-        _EVERYDAY, 8, partial(everyday, names=[str(n) for n in range(90, 107)]), bursts=False
+        _EVERYDAY, 16, partial(everyday, names=[str(n) for n in range(90, 107)]), bursts=False
     ),
+    replace(_EVERYDAY, name="repeated requests", runs=120, probes=("open",)),
+    long_outages(_EVERYDAY, 15),
 )

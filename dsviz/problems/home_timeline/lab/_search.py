@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import partial
 
-from dsviz.grading._search import long_runs, odd_values
+from dsviz.grading._search import long_outages, long_runs, odd_values
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -25,6 +26,7 @@ from dsviz.problems.home_timeline.lab._workloads import (
     friends,
     namesakes,
     rising_star,
+    rivals,
 )
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
@@ -107,5 +109,7 @@ SEARCHES = (
     _FRIENDS,
     search("a rising star", rising_star, MODEL, GUARANTEES, runs=100),
     odd_values(_FRIENDS, 30, cluster=partial(namesakes, 5)),
-    long_runs(_FRIENDS, 5, partial(namesakes, 120), bursts=False),
+    long_runs(_FRIENDS, 10, partial(namesakes, 120), bursts=False),
+    replace(search("rivals", rivals, MODEL, GUARANTEES, runs=60), probes=("timeline",)),
+    long_outages(_FRIENDS, 15),
 )

@@ -99,6 +99,17 @@ def rising_star(classes: Classes, seed: int, over: float) -> Scenario:
     return _small_run(classes, random, ops, readers, end)
 
 
+def rivals(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return two accounts that rise and post together, and too rarely to repair a mistake."""
+    random = Random(seed)
+    users = _accounts(random, 2 + random.choice((3, 24, 24, 36)))
+    stars, fans = users[:2], users[2:]
+    ops = _follows(random, ((fan, star, at) for at, fan in enumerate(fans, 1) for star in stars))
+    times = random.sample(range(30, 200), random.choice((1, 1, 2)))
+    ops += _posts(random, ((star, at + random.randint(0, 2)) for at in times for star in stars))
+    return _small_run(classes, random, ops, [*stars, fans[0], fans[-1]], int(over))
+
+
 def _ordinary_day(classes: Classes, seed: int) -> Scenario:
     random = Random(seed)
     users = _accounts(random, 16)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from itertools import chain, pairwise
 from math import isfinite
 
-from dsviz.grading._search import long_runs, odd_values
+from dsviz.grading._search import long_outages, long_runs, odd_values
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -116,7 +117,9 @@ MODEL = fault_model()
 _FEW = search("few tags", few_tags, MODEL, GUARANTEES, runs=380)
 SEARCHES = (
     _FEW,
-    search("many tags", many_tags, MODEL, GUARANTEES, runs=80),
+    search("many tags", many_tags, MODEL, GUARANTEES, runs=130),
     odd_values(_FEW, 30, cluster=odd_batches),
-    long_runs(_FEW, 5, many_batches, bursts=False),
+    long_runs(_FEW, 10, many_batches, bursts=False),
+    replace(_FEW, name="repeated requests", runs=240, probes=("count", "top")),
+    long_outages(_FEW, 15),
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.grading._search import long_runs, odd_values
+from dsviz.grading._search import long_outages, long_runs, odd_values
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
 from dsviz.problems._properties import (
@@ -24,6 +24,7 @@ from dsviz.problems.url_shortener.lab._workloads import (
     is_code,
     many_links,
     viral,
+    waves,
 )
 from dsviz.sim.faults import Crash
 from dsviz.trace import Trace
@@ -97,5 +98,7 @@ SEARCHES = (
     odd_values(
         _EVERYDAY, 20, keys=[f"example.com/{path}" for path in ("", "1", "10", "1/", "1:0")]
     ),
-    long_runs(_EVERYDAY, 8, many_links, bursts=False),
+    long_runs(_EVERYDAY, 16, many_links, bursts=False),
+    search("waves", waves, MODEL, GUARANTEES, runs=80),
+    long_outages(_EVERYDAY, 15),
 )

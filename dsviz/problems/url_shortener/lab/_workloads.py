@@ -92,6 +92,21 @@ def many_links(classes: Classes, seed: int, over: float) -> Scenario:
     return on_servers(NAME, classes, LinkUsers(operations=in_order(ops)), end + 2 * RESPONSE_MS)
 
 
+def waves(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return simultaneous requests, and links that are followed just before and after an `ok`."""
+    random, ops = Random(seed), []
+    urls, writer, reader = _urls(random, 18), random.choice(SERVERS), random.choice(SERVERS)
+    for at in random.sample(range(5, 200), 6):
+        ops.append(Op("resolve", GUESS, to=reader, at=at - random.randint(0, 4)))
+        for to in (writer, *random.choices(SERVERS, k=random.choice((0, 0, 2)))):
+            url = urls.pop()
+            ops.append(Op("shorten", url, to=to, at=at))
+            ops += [Op("resolve", url, to=reader, at=at + ms) for ms in (9, 13, 30)]
+        ops += _requests(random, "delete", [(url, at + 30)] * random.choice((0, 0, 2)))
+        ops.append(Op("resolve", url, to=reader, at=over + STALE_MS + 60))
+    return on_servers(NAME, classes, LinkUsers(operations=in_order(ops)), over + RESPONSE_MS + 80)
+
+
 def viral(classes: Classes, seed: int, over: float) -> Scenario:
     """Return two links that are followed all the time, of which one is deleted."""
     random, end = Random(seed), int(over)

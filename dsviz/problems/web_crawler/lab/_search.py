@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from dsviz.check.verdict import Verdict
-from dsviz.grading._search import long_runs, odd_values
+from dsviz.grading._search import long_outages, long_runs, odd_values
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import fault_model, search
@@ -130,5 +132,7 @@ SEARCHES = (
     _EVERYDAY,
     search("skewed", skewed, MODEL, GUARANTEES, runs=150),
     odd_values(_EVERYDAY, 15, cluster=odd_pages),
-    long_runs(_EVERYDAY, 5, times=5, bursts=False),  # the text allows more time, but no more pages
+    long_runs(_EVERYDAY, 10, times=5, bursts=False),  # the text allows more time, but no more pages
+    replace(_EVERYDAY, name="repeated requests", runs=45, probes=("crawl", "lookup")),
+    long_outages(_EVERYDAY, 15),
 )
