@@ -17,6 +17,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
     starts,
@@ -63,6 +64,17 @@ RELAY = replace(
         Links(between(("relay",), ("cache", "db")), _LINK_FAULTS, 60),
     ),
 )
+#: The part that may last long. Retries would pile up at a db that is paused or cannot reply.
+OUTAGES = replace(
+    MODEL,
+    groups=(
+        Nodes((*APPS, "cache", "relay"), ("Crash",), 250),
+        Links(between((*APPS, "relay"), ("cache", "db")), ("Partition",), 250),
+        Links(between((*APPS, "relay"), ("cache",)), ("Cut",), 250),
+    ),
+)
+#: Races around the time at which the first lease expires.
+EXPIRY = replace(RACES, since=100, until=200)
 
 
 def _traffic(random: Random, keys: Sequence[str], until: int, most_reads: int) -> list[Op]:
@@ -81,6 +93,19 @@ def races(classes: Classes, seed: int, over: float) -> Scenario:
     run = shop(classes, work, over + 80).branch(Pause("relay", 0, over + 80))
     if random.random() < 0.4:  # rows that are slow, but in time, can be overtaken by a write
         run = run.branch(Delay(random.randint(12, 25), "db", random.choice(APPS), 0, over))
+    return run
+
+
+def expiry(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return reads and writes of a key whose first `set` arrives after its lease has expired."""
+    random = Random(seed)
+    later = _traffic(random, ["tea"], EXPIRY.until - EXPIRY.since, 14)
+    work = [replace(op, at=(op.at or 0) + EXPIRY.since) for op in later]
+    work += [*reads((1,), apps=APPS[:1]), *reads((over + 30, over + STALE_MS + 60))]
+    run = shop(classes, work, over + RESPONSE_MS + 70)
+    run = run.branch(Delay(random.randint(90, 170), APPS[0], "cache", 10, 20))
+    if random.random() < 0.4:  # the next holder may fail too
+        run = run.branch(Cut("db", random.choice(APPS), random.randint(100, 160), 40))
     return run
 
 
@@ -116,9 +141,11 @@ _RECOVERY = Search(
     "recovery", recovery, MODEL, PROMISES, runs=130, starts=starts(RUNS, *RELAY_FAULTS[:3])
 )
 SEARCHES = (
-    Search("races", races, RACES, PROMISES, runs=480, probes=("read",)),
+    Search("races", races, RACES, PROMISES, runs=420, probes=("read",)),
     Search("relay", relay_alone, RELAY, PROMISES, runs=130),
+    Search("expiry", expiry, EXPIRY, PROMISES, runs=100, probes=("read",)),
     _RECOVERY,
     odd_values(_RECOVERY, 30, writes=("write",), values=("",)),  # prices are strings
-    long_runs(_RECOVERY, 5, partial(recovery, is_long=True), times=50),  # over 100 writes
+    long_runs(_RECOVERY, 10, partial(recovery, is_long=True), times=50),  # over 100 writes
+    long_outages(replace(_RECOVERY, model=OUTAGES), 15),
 )

@@ -31,7 +31,16 @@ from dsviz.concepts.consumer_groups.lab._search_properties import (
     OF_GROUP,
     OF_MEMBER,
 )
-from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, between, long_runs
+from dsviz.grading._search import (
+    TIMES,
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, PowerLoss, Restart
 from dsviz.sim.node import Node, Op
@@ -256,15 +265,18 @@ def group(classes: Classes, seed: int, over: float) -> Scenario:
     return _sized(classes, made, random.randint(2, 4))
 
 
-_MEMBER = Search("member", member, AT_MEMBER, OF_MEMBER, runs=110)
-_COORDINATOR = Search("coordinator", coordinator, MODEL, OF_COORDINATOR, runs=160)
+_MEMBER = Search("member", member, AT_MEMBER, OF_MEMBER, runs=220)
+_COORDINATOR = Search("coordinator", coordinator, MODEL, OF_COORDINATOR, runs=330)
+_GROUP = Search("group", group, MODEL, OF_GROUP, runs=50)
 SEARCHES = (
     _MEMBER,
-    Search("changes", changes, NO_FAULTS, (*OF_COORDINATOR, balanced, served), runs=60),
-    Search("calm", calm, NO_FAULTS, (*OF_GROUP, goes_on, served), runs=25),
+    Search("changes", changes, NO_FAULTS, (*OF_COORDINATOR, balanced, served), runs=100),
+    Search("calm", calm, NO_FAULTS, (*OF_GROUP, goes_on, served), runs=50),
     _COORDINATOR,
-    Search("restarts", restarts, AT_DISK, OF_COORDINATOR, runs=120),
-    Search("group", group, MODEL, OF_GROUP, runs=20),
-    long_runs(_MEMBER, 4, partial(member, times=TIMES)),
-    long_runs(_COORDINATOR, 6, partial(coordinator, times=TIMES), bursts=False),
+    Search("restarts", restarts, AT_DISK, OF_COORDINATOR, runs=180),
+    _GROUP,
+    long_runs(_MEMBER, 8, partial(member, times=TIMES)),
+    long_runs(_COORDINATOR, 12, partial(coordinator, times=TIMES), bursts=False),
+    long_outages(_COORDINATOR, 12),
+    long_outages(_GROUP, 3),
 )

@@ -15,8 +15,18 @@ from dsviz.concepts.database_sharding.lab._cluster import (
     cluster,
 )
 from dsviz.concepts.database_sharding.lab._properties import JUDGED
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
+from dsviz.sim.faults import Cut, Delay, PowerLoss, Restart
 from dsviz.sim.node import Client, Op
 from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
@@ -24,12 +34,13 @@ from dsviz.sim.scenario import Scenario
 SHARDS = ("s1", "s2")
 BEGIN = 250  # ms: a bucket that shuttles from then on moves several times
 LONG = 6  # a long run is so many times as long
+_CONTROL = between(SHARDS, (*SHARDS, "mv")) + between(("mv",), ("map",))
 _LINK_FAULTS = ("Partition", "Cut", "Loss", "Delay", "Duplicate", "Reorder")
 MODEL = FaultModel(
     (
         Nodes((*SHARDS, "mv"), ("Crash", "PowerLoss", "Pause"), 100),
         Nodes(ROUTERS, ("Crash",), 20),
-        Links(between(SHARDS, (*SHARDS, "mv")) + between(("mv",), ("map",)), _LINK_FAULTS, 200),
+        Links(_CONTROL, _LINK_FAULTS, 200),
         Links(between(SHARDS, ROUTERS), _LINK_FAULTS, 200),
         Links(tuple(("map", one) for one in (*SHARDS, *ROUTERS)), _LINK_FAULTS[1:], 200),
     ),
@@ -68,6 +79,24 @@ def moves(classes: Classes, seed: int, over: float, is_long: bool = False) -> Sc
     return replace(run, nodes=nodes, duration=calm + SOON + 20)
 
 
+def stragglers(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return messages that arrive after the last move, when no further one repairs their damage.
+
+    Some nodes have restarted by then, and some of the reactions are lost.
+    """
+    random, late = Random(f"{seed}/late"), SHUTTLES + 120
+    run = moves(classes, seed, late + 50)
+    for link in (*_CONTROL, *between(SHARDS, ROUTERS)):
+        if random.random() < 0.7:
+            at = random.randint(BEGIN, SHUTTLES)
+            run = run.branch(Delay(late - at, *link, at, random.randint(4, 25)))
+        if random.random() < 0.3:
+            run = run.branch(Cut(*link, late, 50))
+    for node in random.sample((*SHARDS, "mv"), random.randint(0, 3)):
+        run = run.branch(PowerLoss(node, late - 10), Restart(node, late - 5))
+    return run
+
+
 def placement(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a run that places the keys on each number of shards that rule 1 covers."""
     run, counts = asked(classes, seed, over), Random(seed).sample(range(1, 11), 10)
@@ -75,10 +104,13 @@ def placement(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(run, nodes={**run.nodes, "c": Client(operations=work, timeout=40.0)})
 
 
-_MOVES = Search("moves", moves, MODEL, JUDGED, runs=400, probes=("read",))
+_MOVES = Search("moves", moves, MODEL, JUDGED, runs=520, probes=("read",))
 SEARCHES = (
     Search("placement", placement, FaultModel((), until=0), JUDGED, runs=1),
     _MOVES,
+    # It is marked as extreme because version 1 did not have to survive a late freeze.
+    Search("stragglers", stragglers, FaultModel((), until=0), JUDGED, runs=120, is_extreme=True),
     odd_values(_MOVES, 30, writes=("write",)),
-    long_runs(_MOVES, 8, partial(moves, is_long=True), times=LONG),
+    long_runs(_MOVES, 16, partial(moves, is_long=True), times=LONG),
+    long_outages(_MOVES, 15),
 )

@@ -8,9 +8,19 @@ from random import Random
 from dsviz.concepts.exactly_once.lab._cluster import LOGS, WITHIN, WORKERS, Worker, cluster
 from dsviz.concepts.exactly_once.lab._invariants import TOLD, follows_the_protocol
 from dsviz.concepts.exactly_once.lab._properties import LOG_PROMISES, NO_ERRORS, all_or_nothing
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.kit import promises
 from dsviz.grading.lab import Classes
+from dsviz.sim.faults import Loss, Reorder
 from dsviz.sim.node import Op
 from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
@@ -66,6 +76,18 @@ def transactions(classes: Classes, seed: int, over: float) -> Scenario:
     return _run(classes, seed, over, [], over + 60)
 
 
+def disorder(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return many reads of a partition whose writes and markers arrive in any order."""
+    random, end = Random(f"{seed}/disorder"), 3 * MODEL.until
+    run = _run(classes, seed, end, [*range(MODEL.until, end, 40)], end + 60)
+    reads = tuple(Op("read", "t", to="o1", at=at) for at in range(30, end + 50, 10))
+    run = replace(run, nodes={**run.nodes, "reader": OpenLoop(operations=reads, timeout=5000.0)})
+    return run.branch(
+        Reorder(random.choice((60, 150)), random.choice(WORKERS), "o1", 0, end),
+        Loss(random.choice((0.6, 0.85)), "ctl", "o1", 0, end),
+    )
+
+
 def recovery(classes: Classes, seed: int, over: float) -> Scenario:
     """Return a run with one more result after the faults, which has to be committed."""
     return _run(classes, seed, over, [over + 1], over + RECOVERY + 20)
@@ -79,9 +101,12 @@ def steady(classes: Classes, seed: int, over: float) -> Scenario:
 _SAFETY = (NO_ERRORS, follows_the_protocol, *LOG_PROMISES[:-1])
 _ALL = (*_SAFETY, all_or_nothing, promises.goes_on(RECOVERY))
 _SAFE = Search("transactions", transactions, MODEL, _SAFETY, 640, ("read", "audit"), waived=(TOLD,))
+_RECOVERY = Search("recovery", recovery, MODEL, _ALL, runs=150)
 SEARCHES = (
     _SAFE,
-    Search("recovery", recovery, MODEL, _ALL, runs=120),
+    _RECOVERY,
+    replace(_SAFE, name="disorder", cluster=disorder, runs=80),
     odd_values(_SAFE, 30, writes=("write",)),
-    long_runs(_SAFE, 4, steady, times=50),  # over 100 epochs
+    long_runs(_SAFE, 8, steady, times=50),  # over 100 epochs
+    long_outages(_RECOVERY, 15),
 )

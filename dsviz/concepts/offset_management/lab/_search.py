@@ -17,7 +17,7 @@ from dsviz.concepts.offset_management.lab._cluster import (
 )
 from dsviz.concepts.offset_management.lab._invariants import CONSUMERS
 from dsviz.concepts.offset_management.lab._properties import JUDGED, goes_on
-from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, long_runs
+from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, long_outages, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.sim.scenario import Scenario
 
@@ -54,10 +54,11 @@ def recovery(classes: Classes, seed: int, over: float) -> Scenario:
 
 
 _SAFETY = tuple(one for one in JUDGED if one is not goes_on)
-_HANDOVERS = Search("handovers", handovers, MODEL, _SAFETY, runs=250)
+_HANDOVERS = Search("handovers", handovers, MODEL, _SAFETY, runs=520)
 SEARCHES = (
     _HANDOVERS,
-    Search("recovery", recovery, MODEL, JUDGED, runs=80),
+    Search("recovery", recovery, MODEL, JUDGED, runs=270),
     # These have no deadline, because an expired offset means processing the whole log again.
-    long_runs(_HANDOVERS, 8, partial(handovers, times=TIMES)),
+    long_runs(_HANDOVERS, 16, partial(handovers, times=TIMES)),
+    long_outages(_HANDOVERS, 15),
 )

@@ -19,7 +19,16 @@ from dsviz.concepts.producer_batching.lab._properties import (
 )
 from dsviz.concepts.producer_batching.lab._situations import EVERYTHING
 from dsviz.content._wording import feedback_text
-from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
+from dsviz.grading._search import (
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Duplicate, Fault
@@ -79,9 +88,10 @@ def nothing_is_left_behind(trace: Trace) -> Verdict:
     return Verdict(name, "ok", _TEXT["no-record-left"])
 
 
-_FAULTS = Search("faults", cluster, MODEL, (*EVERYTHING, nothing_is_left_behind), runs=400)
+_FAULTS = Search("faults", cluster, MODEL, (*EVERYTHING, nothing_is_left_behind), runs=660)
 SEARCHES = (
     _FAULTS,
     odd_values(_FAULTS, 30, writes=("write",)),
-    long_runs(_FAULTS, 6, steady, times=25, bursts=False),  # over 100 batches
+    long_runs(_FAULTS, 12, steady, times=25, bursts=False),  # over 100 batches
+    long_outages(_FAULTS, 15),
 )

@@ -10,7 +10,16 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.rate_limiting.demos import GATEWAYS
 from dsviz.concepts.rate_limiting.lab import _properties as rules
 from dsviz.concepts.rate_limiting.lab._cluster import EVERY, MEASURED, SETTLE, ReservesOnly
-from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, between, long_runs
+from dsviz.grading._search import (
+    TIMES,
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    between,
+    long_outages,
+    long_runs,
+)
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import ClockSkew, Crash, Delay, Fault, Loss, PowerLoss, Reorder, Restart
@@ -173,14 +182,15 @@ def admits_with_a_token(trace: Trace) -> Verdict:
 _ALWAYS = (no_errors, rules.shares_fit_the_limit, rules.reserve_is_available)
 _ALL = (*_ALWAYS, admits_with_a_token, rules.shares_follow_the_traffic)
 _GATEWAY = (no_errors, admits_with_a_token, rules.reserve_is_available)
-_BUCKET = Search("bucket", bucket, BUCKET, _GATEWAY, runs=350)
-_HANDOVERS = Search("handovers", handovers, HANDOVERS, _ALWAYS, runs=280)
-_RECOVERY = Search("recovery", recovery, MODEL, _ALL, runs=70)
+_BUCKET = Search("bucket", bucket, BUCKET, _GATEWAY, runs=700)
+_HANDOVERS = Search("handovers", handovers, HANDOVERS, _ALWAYS, runs=560)
+_RECOVERY = Search("recovery", recovery, MODEL, _ALL, runs=210)
 SEARCHES = (
     _BUCKET,
     _HANDOVERS,
     _RECOVERY,
-    long_runs(_BUCKET, 4),
-    long_runs(_HANDOVERS, 4),
-    long_runs(_RECOVERY, 4, partial(recovery, times=TIMES), late=False),  # one delay per link
+    long_runs(_BUCKET, 8),
+    long_runs(_HANDOVERS, 8),
+    long_runs(_RECOVERY, 8, partial(recovery, times=TIMES), late=False),  # one delay per link
+    long_outages(_RECOVERY, 15),
 )

@@ -18,6 +18,7 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
 )
@@ -63,28 +64,41 @@ def clocks(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(script(classes, seed, over), faults=tuple(_skews(random, RESTARTS.until)))
 
 
-def chat(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
+def chat(
+    classes: Classes, seed: int, over: float, more: int = 0, until: int = 2 * TIMES * MODEL.until
+) -> Scenario:
     """Return a few posts, reads during the faults, and last reads when every post is due."""
     random = Random(seed)
     times = random.sample(range(1, MODEL.until + 40), random.randint(2, 8))
-    times += random.sample(range(1, 2 * TIMES * MODEL.until), more)
+    times += random.sample(range(1, until), more)
     work = [post(f"m{n}", random.choice(SERVERS), at) for n, at in enumerate(times, 1)]
     for at in random.sample(range(1, int(over) + 120), 8):
         work += reads(random.choice(SERVERS), at)
     calm = max(over, *times) + 15
     work += reads(SERVERS, calm, calm + SETTLED + 30)
-    run = Script(tuple(sorted(work, key=lambda op: op.at or 0)))(classes, seed, over)
-    return replace(run, faults=tuple(_skews(random, MODEL.until)))
+    script = Script(tuple(sorted(work, key=lambda op: op.at or 0)))
+    skews = tuple(_skews(random, MODEL.until))
+    if skews and random.random() < 0.3:  # an `after` that only some of the servers would accept
+        at = random.randint(1, MODEL.until)
+        claim = (at + MAX_OFFSET + random.randint(-50, MAX_SKEW), 0)
+        script = replace(script, bob=(post("ahead", random.choice(SERVERS), at),), claims=(claim,))
+    return replace(script(classes, seed, over), faults=skews)
 
 
-_FEEDS = Search("feeds", chat, MODEL, PROMISES, runs=220, probes=("read",))
+def backlog(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return posts until the faults are over, which a server may have to catch up on."""
+    return chat(classes, seed, over, more=min(90, int(over) // 15), until=int(over))
+
+
+_FEEDS = Search("feeds", chat, MODEL, PROMISES, runs=440, probes=("read",))
 # A server that catches up may sync each post, and keep a request waiting meanwhile.
 _PATIENT = replace(
     _FEEDS, properties=tuple(one for one in PROMISES if one is not requests_are_answered)
 )
 SEARCHES = (
-    Search("clocks", clocks, RESTARTS, CLOCKS, runs=180),
+    Search("clocks", clocks, RESTARTS, CLOCKS, runs=300),
     _FEEDS,
     odd_values(_FEEDS, 30, writes=("write",), values=("",)),
-    long_runs(_PATIENT, 5, partial(chat, more=120), times=2 * TIMES, bursts=False),
+    long_runs(_PATIENT, 10, partial(chat, more=120), times=2 * TIMES, bursts=False),
+    long_outages(replace(_PATIENT, cluster=backlog), 15),
 )

@@ -10,7 +10,16 @@ from random import Random
 from dsviz.concepts.topic_partitioning.lab._cluster import GROWS, HOT, WITHIN, App, Topic, cluster
 from dsviz.concepts.topic_partitioning.lab._invariants import LOGS
 from dsviz.concepts.topic_partitioning.lab._properties import PROMISES
-from dsviz.grading._search import TIMES, FaultModel, Links, Nodes, Search, long_runs, odd_values
+from dsviz.grading._search import (
+    TIMES,
+    FaultModel,
+    Links,
+    Nodes,
+    Search,
+    long_outages,
+    long_runs,
+    odd_values,
+)
 from dsviz.grading.lab import Classes
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
@@ -50,9 +59,10 @@ def topic(classes: Classes, seed: int, over: float, more: int = 0) -> Scenario:
     return replace(run, nodes=nodes, duration=over + 50 + WITHIN)
 
 
-_FAULTS = Search("faults", topic, MODEL, PROMISES, runs=380)
+_FAULTS = Search("faults", topic, MODEL, PROMISES, runs=880)
 SEARCHES = (
     _FAULTS,
     odd_values(_FAULTS, 30, keys=("", "0", "k#1")),
-    long_runs(_FAULTS, 8, partial(topic, more=160)),
+    long_runs(_FAULTS, 16, partial(topic, more=160)),
+    long_outages(_FAULTS, 15),
 )

@@ -16,10 +16,12 @@ from dsviz.grading._search import (
     Nodes,
     Search,
     between,
+    long_outages,
     long_runs,
     odd_values,
 )
 from dsviz.grading.lab import Classes
+from dsviz.sim.faults import PowerLoss, Restart
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
 
@@ -60,10 +62,18 @@ def cluster(classes: Classes, seed: int, over: float, times: int = 1) -> Scenari
     return _scenario(classes, SIMILAR, work, over)
 
 
+def durability(classes: Classes, seed: int, over: float) -> Scenario:
+    """Return a run with a last power failure, so that the audit shows what the disk holds."""
+    at = over + Random(f"{seed}/last").randint(5, 100)
+    return cluster(classes, seed, at + 1).branch(PowerLoss("db", at), Restart("db", at + 1))
+
+
 _FAULTS = Search("faults", cluster, MODEL, PROPERTIES, runs=280)
 SEARCHES = (
     Search("conflicts", cluster, FaultModel((), until=0), PROPERTIES, runs=120),
     _FAULTS,
+    Search("durability", durability, MODEL, PROPERTIES, runs=110),
     odd_values(_FAULTS, 30, writes=("write",), values=("",)),  # the table starts with zeros
-    long_runs(_FAULTS, 16, partial(cluster, times=TIMES)),
+    long_runs(_FAULTS, 32, partial(cluster, times=TIMES)),
+    long_outages(_FAULTS, 15),
 )

@@ -10,7 +10,7 @@ from random import Random
 from dsviz.concepts.write_ahead_log.lab._cluster import ACCOUNTS, FSYNC, HOP, SEGMENTS, bank
 from dsviz.concepts.write_ahead_log.lab._properties import RECOVERS, SETTLED, no_surprises
 from dsviz.concepts.write_ahead_log.lab._step_properties import detects_damage
-from dsviz.grading._search import FaultModel, Nodes, Search, long_runs
+from dsviz.grading._search import FaultModel, Nodes, Search, long_outages, long_runs
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import BitRot, Crash, DiskFailure, Fault, PowerLoss, Restart
 from dsviz.sim.network import Network
@@ -127,11 +127,12 @@ def seals(classes: Classes, seed: int, over: float) -> Scenario:
     return Scenario("sealed records", nodes, 150.0, Network(HOP), (), (), FSYNC)
 
 
-_CRASHES = Search("crashes", partial(stops, failing=False), MODEL, RECOVERS, runs=270)
+_CRASHES = Search("crashes", partial(stops, failing=False), MODEL, RECOVERS, runs=700)
 SEARCHES = (
     Search("seals", seals, FaultModel((), until=0), (no_surprises, detects_damage), runs=6),
     _CRASHES,
-    Search("failed syncs", partial(stops, failing=True), MODEL, RECOVERS, runs=270),
-    Search("bit rot", bit_rot, BEFORE_ROT, RECOVERS, runs=100),
-    long_runs(_CRASHES, 8, steady, times=16),
+    Search("failed syncs", partial(stops, failing=True), MODEL, RECOVERS, runs=700),
+    Search("bit rot", bit_rot, BEFORE_ROT, RECOVERS, runs=250),
+    long_runs(_CRASHES, 16, steady, times=16),
+    long_outages(_CRASHES, 15),
 )
