@@ -104,8 +104,9 @@ class _Search:
         """The run passes if a power failure is only a crash, which keeps the unsynced writes."""
         for fault, node, rows, rest in self._stops():
             lost = _unsynced(rows, fault.at)
+            # If several handlers lost writes to several files, the first may be a harmless one.
             if (
-                lost
+                1 in (len({row.data for row in lost}), len({row.cause for row in lost}))
                 and self._was_relied_on(lost[0], fault.at)
                 and self._passes(fault, Crash(node, fault.at), *rest)
             ):
