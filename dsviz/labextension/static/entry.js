@@ -3,6 +3,10 @@
 (() => {
   const here = document.currentScript.src;
   const KINDS = { labs: "Lab", solutions: "Solution" };
+  const ASSIGNMENTS = "nbgrader:open-assignment-list";
+  const LAB_LINK = /\/(?:files|tree|workspaces\/[^/]+(?:\/tree)?)\/(?!(?:.*\/)?solutions\/)((?:.*\/)?([\w-]+)\/\2\.ipynb)$/;
+
+  const config = () => JSON.parse(document.getElementById("jupyter-config-data").text);
 
   function addStyles() {
     for (const name of ["tabs.css", "pictures.css"]) {
@@ -39,14 +43,38 @@
   // The terminal's own startup files may have put another Python first. No notebook has a say in
   // what is typed.
   async function goOnCall(commands) {
-    const { staticDir = "" } = JSON.parse(document.getElementById("jupyter-config-data").text);
+    const { staticDir = "" } = config();
     const prefix = staticDir.match(/^(\/[^']*)\/share\/jupyter\//)?.[1];
     const line = `${prefix ? `PATH='${prefix}/bin':"$PATH" ` : ""}python -m dsviz oncall\r`;
     const terminal = await commands.execute("terminal:create-new");
     terminal.content.session.send({ type: "stdin", content: [line] });
   }
 
-  function activate({ commands, shell, restored }) {
+  // On a hub, nbgrader's Fetch puts a lab into the home folder, and Submit hands in that copy.
+  async function openLab({ commands, serviceManager }, slug, linked, id) {
+    for (const path of [`${slug}/${slug}.ipynb`, linked]) {
+      const exists = await serviceManager.contents.get(path, { content: false }).catch(() => false);
+      if (exists) return commands.execute("rendermime:handle-local-link", { path, id });
+    }
+    const message = `Fetch ${slug} in the Assignment List, then follow the link again. If it is not listed, it is not released yet.`;
+    const actions = [{ label: "Open the Assignment List", commandId: ASSIGNMENTS }];
+    return commands.execute("apputils:notify", { message, type: "info", options: { autoClose: false, actions } });
+  }
+
+  function followLabLink(app, event) {
+    const link = event.composedPath().find((one) => one instanceof HTMLAnchorElement);
+    if (link?.origin !== location.origin || !link.closest(".jp-Notebook") || !app.commands.hasCommand(ASSIGNMENTS)) return;
+    const [, linked, slug] = link.pathname.match(LAB_LINK) ?? [];
+    if (!slug || link.getAttribute("href").startsWith("#") || !config().hubUser) return;
+    event.preventDefault();
+    // JupyterLab would follow a link in the text itself. A widget's link has to record the click.
+    if (!link.closest(".ds-kit")) event.stopPropagation();
+    openLab(app, slug, decodeURIComponent(linked), link.hash);
+  }
+
+  function activate(app) {
+    const { commands, shell, restored } = app;
+    addEventListener("click", (event) => followLabLink(app, event), true);
     addStyles();
     addEventListener("dsviz:on-call", () => goOnCall(commands));
     shell.currentChanged?.connect(() => nameTabs(shell));

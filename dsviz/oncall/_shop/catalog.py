@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import random
 import re
 import tomllib
@@ -87,6 +88,12 @@ def incidents() -> dict[str, Incident]:
     return found
 
 
+def is_offered(incident: Incident) -> bool:
+    """On a shared hub, anyone could use a server without a password. Only PostgreSQL has one."""
+    is_private = os.environ.get("DSVIZ_PRIVATE_MACHINE") == "1" or "BINDER_REPO_URL" in os.environ
+    return is_private or "JUPYTERHUB_USER" not in os.environ or incident.system.name == "postgres"
+
+
 def choose(wanted: str, solved: Collection[str] = ()) -> tuple[Incident, int]:
     """Return an incident and its variant, for an id, a system, or "" for any that can run here."""
     name = wanted.strip().lower()
@@ -99,6 +106,7 @@ def choose(wanted: str, solved: Collection[str] = ()) -> tuple[Incident, int]:
             "from python -m dsviz oncall --list"
         )
     among = [one for one in incidents().values() if name in ("", one.system.name)]
+    among = list(filter(is_offered, among)) or among
     systems = {one.system.name: one.system for one in among}
     ready = [name for name, system in systems.items() if system.code.problem() is None]
     among = [one for one in among if one.system.name in ready] or among[:1]

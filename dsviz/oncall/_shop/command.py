@@ -9,7 +9,7 @@ from dsviz.answers import keep, kept
 from dsviz.engines.workspace import unsupported
 from dsviz.errors import DsvizError
 from dsviz.oncall._shop import debrief
-from dsviz.oncall._shop.catalog import choose, incidents, text
+from dsviz.oncall._shop.catalog import choose, incidents, is_offered, text
 from dsviz.oncall._shop.session import Session
 from dsviz.oncall._shop.shell import open_shell
 
@@ -21,7 +21,7 @@ def _solved() -> set[str]:
 def list_incidents() -> int:
     """Print each incident with its page, which says nothing about the cause."""
     solved = _solved()
-    for incident in incidents().values():
+    for incident in filter(is_offered, incidents().values()):
         mark = "  (solved)" * (incident.key in solved)
         print(f"{incident.id:<12}{incident.page['title']}{mark}")
     return 0
@@ -40,6 +40,8 @@ def run(wanted: str) -> int:
     if reason := unsupported():
         raise DsvizError(reason)
     incident, variant = choose(wanted, _solved())
+    if not is_offered(incident):
+        raise DsvizError(text("shared_hub"))
     began = time.monotonic()
     try:
         with Session(incident, variant) as session:
