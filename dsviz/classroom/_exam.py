@@ -6,9 +6,8 @@ import hashlib
 import hmac
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
-from itertools import zip_longest
 from pathlib import Path
 from random import Random
 
@@ -16,17 +15,17 @@ import jinja2
 
 from dsviz import __version__
 from dsviz.classroom import _pools
+from dsviz.classroom._exam_kinds import MINUTES_EACH, choose, listing, offered
 from dsviz.classroom.many import _write, results_name
 from dsviz.classroom.roster import Roster, _id, squashed
 from dsviz.classroom.spreadsheet import as_text, write_sheet
 from dsviz.errors import DsvizError
 from dsviz.practice._html import inline
-from dsviz.practice._kinds import Generator, kinds, lessons, texts
+from dsviz.practice._kinds import Generator, lessons, texts
 from dsviz.practice._question import LETTERS, Question
 
 MAX_FORMS, MAX_MINUTES, MAX_POOL = 2000, 240, 200
-#: Under exam conditions, a question gets half as long again as in practice.
-ALLOWANCE = 1.5
+FORMS = {"number": "a number", "one": "one letter", "several": "all that apply"}
 
 _TEMPLATES = jinja2.Environment(
     loader=jinja2.FileSystemLoader(Path(__file__).parent / "templates"),
@@ -67,12 +66,10 @@ def lessons_named(words: Sequence[str]) -> list[str]:
     return sorted(found)
 
 
-def students_in(path: Path) -> list[Student]:
+def students_in(roster: Roster) -> list[Student]:
     """Return the students of a roster. Raises DsvizError."""
-    roster, students, seen = Roster(path), [], Counter[str]()
-    for row in (roster.rows[place] for place in roster.students):
-        name = " ".join(roster._name(row).split())
-        id = " ".join([*roster._cells(row, "id"), name][0].split())
+    path, students, seen = roster.path, [], Counter[str]()
+    for id, name in map(roster._identity, roster.students):
         seen[_id(id)] += 1
         students.append(Student(id + f" ({seen[_id(id)]})" * (seen[_id(id)] > 1), name))
     if len(students) > MAX_FORMS:
@@ -83,15 +80,21 @@ def students_in(path: Path) -> list[Student]:
 class Exam:
     """The kinds that everyone is asked, which follow from the secret and the title."""
 
-    def __init__(self, title: str, among: Sequence[str], minutes: int, secret: str) -> None:
+    def __init__(
+        self,
+        title: str,
+        among: Sequence[str],
+        minutes: int,
+        secret: str,
+        without: Sequence[str] = (),
+    ) -> None:
         if not 5 <= minutes <= MAX_MINUTES:
             raise DsvizError(f"--minutes must be between 5 and {MAX_MINUTES}")
         self.title, self.minutes, self._secret = " ".join(title.split()), minutes, secret
         self.lessons = among
-        self.kinds: list[Generator] = []
-        for kind in self._by_preference():
-            if ALLOWANCE * (self.points + kind.minutes) <= minutes:
-                self.kinds.append(kind)
+        self.kinds = choose(offered(among, without), minutes, Random(self._seed("kinds")))
+        if not self.kinds:
+            raise DsvizError("--without leaves no questions on these lessons")
 
     @property
     def points(self) -> int:
@@ -101,18 +104,6 @@ class Exam:
     def _seed(self, *words: object) -> str:
         message = "\0".join(map(str, ("exam", self.title, *words))).encode(errors="replace")
         return hmac.new(self._secret.encode(), message, hashlib.sha256).hexdigest()
-
-    def _by_preference(self) -> Iterator[Generator]:
-        """Yield a kind of each lesson in turn: one of its own, the other, and a shared one.
-
-        Never both shared kinds, because the question of one can be the answer to the other.
-        """
-        random, rows = Random(self._seed("kinds")), []
-        for lesson in random.sample(self.lessons, len(self.lessons)):
-            own = [kind for kind in kinds(lesson) if not kind.shared]
-            shared = [kind for kind in kinds(lesson) if kind.shared]
-            rows.append([*random.sample(own, len(own)), random.choice(shared)])
-        return (kind for column in zip_longest(*rows) for kind in column if kind)
 
     def form(self, student: Student) -> list[tuple[Generator, Question]]:
         """Return a student's questions, in an order of their own."""
@@ -131,14 +122,17 @@ class Exam:
                 found.setdefault((question.prompt, frozenset(question.options)), question)
         return list(found.values())
 
-    def pages(self, student: Student) -> tuple[str, str, list[str]]:
-        """Return a student's form and key as parts of a page, and the key's short answers."""
+    def pages(self, student: Student) -> tuple[str, str, str, list[str]]:
+        """Return a student's form, key and filled answer sheet as HTML, and the short answers."""
         questions = self.form(student)
         values = {"exam": self, "student": student, "questions": questions, "version": __version__}
         values |= {"inline": inline, "letters": LETTERS, "instructions": texts()["instructions"]}
+        values |= {"forms": FORMS}
+        sheet = _TEMPLATES.get_template("exam_answers.html").render(values, solved=True)
         template = _TEMPLATES.get_template("exam_form.html")
         answers = [question.in_letters(question.key) for _, question in questions]
-        return template.render(values, solved=False), template.render(values, solved=True), answers
+        form, key = (template.render(values, solved=solved) for solved in (False, True))
+        return form, key, sheet, answers
 
     def document(self, parts: Sequence[str]) -> str:
         """Return a printable page."""
@@ -160,14 +154,18 @@ def write_exam(exam: Exam, students: Sequence[Student], out: Path, pool: int) ->
     canvas = _pools.canvas(exam.title, pools) if pools else b""
     _prepare(out)
     forms, rows = [], [["form", "name", *(f"Q{n}" for n, _ in enumerate(exam.kinds, 1))]]
+    sheets = []
     for student in students:
-        form, key, answers = exam.pages(student)
+        form, key, sheet, answers = exam.pages(student)
         name = f"{results_name(student.id)}.html"
         _write(out / "forms" / name, exam.document([form]))
         _write(out / "keys" / name, exam.document([key]))
         forms.append(form)
+        sheets.append(sheet)
         rows.append([as_text(cell) for cell in (student.id, student.name, *answers)])
     _write(out / "all-forms.html", exam.document(forms))
+    _write(out / "all-keys.html", exam.document(sheets))
+    _write(out / "kinds.txt", listing(exam.kinds) + "\n")
     write_sheet(out / "answers.csv", rows)
     if pools:
         (out / "canvas-qti.zip").write_bytes(canvas)
@@ -175,7 +173,7 @@ def write_exam(exam: Exam, students: Sequence[Student], out: Path, pool: int) ->
     values = {"exam": exam, "forms": len(students), "pool": pool, "version": __version__}
     asked = {kind.lesson for kind in exam.kinds}
     values |= {"left_out": [one for one in exam.lessons if one not in asked]}
-    values |= {"needed": round(ALLOWANCE * exam.points), "out": out}
+    values |= {"needed": MINUTES_EACH * len(exam.kinds), "out": out}
     about = _TEMPLATES.get_template("exam_about.txt").render(values)
     _write(out / "about.txt", f"{about}\n")
     return about

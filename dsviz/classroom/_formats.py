@@ -14,7 +14,7 @@ BLACKBOARD_SUFFIX = re.compile(r" ?\[([^\[\]]*)\] ?\|\d+$| ?\[(Total Pts[^\[\]]*
 PARTICIPANT = re.compile(r"(\D+?)\s*(\d+)")
 
 _NUMBER = re.compile(r"\d+([.,]\d+)?")
-_ID = re.compile(r"#?\d{3,}|\S+@\S+")
+_ID = re.compile(r"#?[A-Za-z]{0,3}\d{3,}[A-Za-z]?|\S+@\S+")
 _MODIFIED = re.compile(r"-|.*\d{4}.*\d\d.*")  # a date and a time, or a dash for "never"
 
 
@@ -54,6 +54,19 @@ def translated_worksheet(rows: Rows) -> Worksheet | None:
 
     found = [i for i in range(3, len(columns) - 2) if is_maximum(i)]
     return Worksheet(0, found[0] - 1, found[0]) if len(found) == 1 else None
+
+
+def are_emails(column: Sequence[str]) -> bool:
+    """Whether every cell of a column is an email address."""
+    return all("@" in cell for cell in column)
+
+
+def is_moodle_gradebook(rows: Rows) -> bool:
+    """Whether these rows have email addresses, and all end with the time of Moodle's export."""
+    times = set(cells(rows, -1))
+    if len(times) != 1 or not re.fullmatch(r"1\d{9}", min(times)):
+        return False
+    return any(are_emails(cells(rows, i)) for i in range(2, len(rows[0]) - 2))
 
 
 def is_blackboard(head: Sequence[str]) -> bool:

@@ -16,13 +16,8 @@ ALLOW_UPDATES = (
     "spreadsheet' when you upload it"
 )
 
-# Moodle writes a date in the user's language, but reads it with PHP's strtotime, in English only.
-_ENGLISH_DATE = re.compile(
-    r"((mon|tues|wednes|thurs|fri|satur|sun)day,? )?(\d\d? )?"
-    r"(january|february|march|april|may|june|july|august|september|october|november|december) "
-    r"(\d\d?,? )?\d{4},? \d\d?:\d\d( [ap]m)?",
-    re.IGNORECASE | re.ASCII,
-)
+#: How the status of a submission that was never handed in begins, in some of Moodle's languages.
+_DRAFT = re.compile(r"draft|entwurf|brouillon|borrador|bozza|rascunho|concept", re.IGNORECASE)
 
 
 class MoodleUpload:
@@ -55,7 +50,7 @@ class MoodleUpload:
             time = "-" if modified is None else row[modified].strip()
             # Feedback without a grade has a time too, and is protected in the same way.
             has_record = time not in NO_GRADE or row[grade].strip().lower() not in NO_GRADE
-            if has_record and not _ENGLISH_DATE.fullmatch(time):
+            if has_record:
                 self._needs_option.add(place)
 
     def advice(self, changed: Iterable[int]) -> list[str]:
@@ -63,10 +58,21 @@ class MoodleUpload:
         lines = [f"  {self.doubt}"] if self.doubt else []
         if count := len(self._needs_option.intersection(changed)):
             lines.append(
-                f"  Moodle will skip {count} of these grades unless you {ALLOW_UPDATES}, because "
-                "it cannot read a date of last modification that is translated or reformatted."
+                f"  Moodle may skip {count} of these grades unless you {ALLOW_UPDATES}, because "
+                "it misreads a date of last modification in another time zone, language or format."
             )
         return lines
+
+    def drafts(self, places: Iterable[int]) -> list[str]:
+        """Return a line about those of these rows whose submission is only a draft."""
+        roster = self._roster
+        before = slice(2, roster._worksheet.grade if roster._worksheet else 0)
+        names = [
+            roster.name(place)
+            for place in places
+            if any(_DRAFT.match(cell) and "(" in cell for cell in roster.rows[place][before])
+        ]
+        return [f"  Graded, but only a draft (not submitted): {'; '.join(names)}."] if names else []
 
     def _find_locked(self, column: int) -> None:
         roster = self._roster

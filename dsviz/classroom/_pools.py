@@ -20,7 +20,8 @@ def _printable(title: str) -> str:
 
 
 def _prompt(question: Question) -> str:
-    return f"{question.prompt}<p>{texts()['instructions'][question.form]}</p>"
+    digits = " Type digits only, without a unit or a currency sign." * (question.form == "number")
+    return f"{question.prompt}<p>{texts()['instructions'][question.form]}{digits}</p>"
 
 
 def canvas(title: str, pools: Pools) -> bytes:
@@ -65,7 +66,7 @@ def moodle(title: str, pools: Pools) -> bytes:
     """Return a question bank with a category for each pool."""
     quiz = ET.Element("quiz")
     for position, (kind, questions) in enumerate(pools, 1):
-        path = (_printable(title), f"{position:02} {kind.title}")
+        path = (_printable(title), f"{position:02} {kind.title} ({kind.minutes} marks)")
         category = "/".join(["$course$/top", *(part.replace("/", "//") for part in path)])
         _add_text(ET.SubElement(quiz, "question", type="category"), "category", category)
         for number, question in enumerate(questions, 1):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Executor
 from contextlib import closing, contextmanager
 from functools import partial
@@ -24,7 +24,14 @@ from dsviz.draw.theme import TOKENS
 from dsviz.errors import DsvizError
 from dsviz.grading._questions import fault_kinds, rules
 from dsviz.grading._questions.changes import runnable
-from dsviz.grading._questions.finder import COUNT, PUBLIC_SEED, Answer, Finder, class_names
+from dsviz.grading._questions.finder import (
+    COUNT,
+    PUBLIC_SEED,
+    Answer,
+    Finder,
+    Question,
+    class_names,
+)
 from dsviz.grading.lab import Classes, lab_named
 from dsviz.grading.run import Stopped
 from dsviz.grading.sandbox.cpu import one_cpu
@@ -40,6 +47,8 @@ _TEMPLATES = jinja2.Environment(
 )
 
 #: The questions about one notebook as plain data, or a `reason` why there are none.
+MOST_PUT_OFF = 6  # each takes a second or two to find
+
 Sheet = dict[str, Any]
 
 
@@ -144,6 +153,20 @@ def _in_a_sandbox(pool: Pool, code: Mapping[str, str], names: Sequence[str]) -> 
         yield host.classes(names)
 
 
+def _new_rules_first(questions: Iterable[Question]) -> Iterator[Question]:
+    """Put off a few questions whose rule has been asked, so that one guess cannot answer all."""
+    rules, later = set(), []
+    for question in questions:
+        if question.answer.rule in rules:
+            later.append(question)
+        else:
+            rules.add(question.answer.rule)
+            yield question
+        if len(later) == MOST_PUT_OFF:
+            break
+    yield from later
+
+
 def _sheet(finder: Finder, seed: str) -> Sheet:
     if not finder.works():
         return {"reason": "the code fails even without faults"}
@@ -157,7 +180,7 @@ def _sheet(finder: Finder, seed: str) -> Sheet:
             "offered": question in offered,
             "answers": [_answer(answer) for answer in finder.answers(question)],
         }
-        for question in islice(chain(others, offered), COUNT)
+        for question in islice(chain(_new_rules_first(others), offered), COUNT)
     ]
     return {"questions": questions, "reason": "" if questions else "no small change broke a rule"}
 

@@ -11,13 +11,14 @@ from typing import NamedTuple
 
 from dsviz.classroom._changes import describe_changes
 from dsviz.classroom._matching import group_advice, match
+from dsviz.classroom._moodle_files import OVERRIDES, write_new_grades
 from dsviz.classroom._moodle_upload import MoodleUpload
 from dsviz.classroom._points import as_number
 from dsviz.classroom._targets import owners_of, target_columns
 from dsviz.classroom.columns import (
     maximum_of,
 )
-from dsviz.classroom.platforms import BLACKBOARD, BRIGHTSPACE, CANVAS, Submitter
+from dsviz.classroom.platforms import BLACKBOARD, BRIGHTSPACE, CANVAS, MOODLE, Submitter
 from dsviz.classroom.roster import Roster
 from dsviz.classroom.spreadsheet import write_sheet
 from dsviz.errors import DsvizError
@@ -52,6 +53,7 @@ def fill(
     targets = target_columns(roster, matches, owners, columns)
     lines, unmatched = [roster.note] if roster.note else [], list(matches.unmatched)
     upload = MoodleUpload(roster)
+    changed: dict[str, list[int]] = {}
     for lab, column in targets.items():
         points: dict[int, int | None] = {}
         for place, found in owners[lab].items():
@@ -64,16 +66,29 @@ def fill(
                 points[place] = grades[found[0]][lab]
         before = {place: _grade(roster, column, place) for place in points}
         lines += _fill_column(roster, column, lab, points, new=column >= first_new)
-        lines += upload.advice(p for p in points if _grade(roster, column, p) != before[p])
+        changed[lab] = [p for p in points if _grade(roster, column, p) != before[p]]
+        lines += upload.advice(changed[lab])
+        lines += upload.drafts(p for p in points if points[p] is not None)
         present = {*owners[lab], *owners.get("", ())}
         if absent := [place for place in roster.students if place not in present]:
             lines.append(f"  No matching submission: {'; '.join(map(roster.name, absent))}.")
-    _write(roster, path, list(targets.values()))
+    paths = [path]
+    if roster.platform == MOODLE:
+        paths = write_new_grades(roster, path, targets, changed)
+        lines.append(OVERRIDES)
+    else:
+        _write(roster, path, list(targets.values()))
     if unmatched:
         lines += ["These submissions are not in the gradebook:", *(f"  {u}" for u in unmatched)]
     if matches.other_names and groups is None:
         lines.append(group_advice(list(grades)))
-    return Filled([f"Gradebook to import: {path}", *lines], not (unmatched or upload.misses_some))
+    if any(place in upload.locked for own in owners.values() for place in own):
+        lines.append(
+            "In Moodle's gradebook, clear 'Overridden' or 'Locked' for those grades. "
+            "Then download the worksheet, and grade again."
+        )
+    lines[:0] = [f"Gradebook to import: {one}" for one in paths]
+    return Filled(lines, not (unmatched or upload.misses_some))
 
 
 def _check(roster: Roster, grades: Grades, columns: Sequence[str], groups: Roster | None) -> None:

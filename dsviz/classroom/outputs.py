@@ -6,6 +6,7 @@ import json
 from collections.abc import Sequence
 from pathlib import Path
 
+from dsviz.classroom import _moodle_files
 from dsviz.classroom.gradebook import Filled, Grades, _check, fill
 from dsviz.classroom.gradescope import write_results
 from dsviz.classroom.layout import Entry, overview_names
@@ -13,7 +14,7 @@ from dsviz.classroom.many import Row, results_name, write_csv, write_grades
 from dsviz.classroom.platforms import GRADESCOPE, MOODLE, Submitter
 from dsviz.classroom.report import write_report
 from dsviz.classroom.roster import Roster
-from dsviz.classroom.uploads import write_uploads
+from dsviz.classroom.uploads import _GROUP_NAME, write_uploads
 from dsviz.grading.submission import NO_LAB
 
 GRADEBOOK = "gradebook.csv"
@@ -54,11 +55,33 @@ def write_outputs(
             write_results(row, out / "gradescope" / results_name(row["file"]) / "results.json")
     lines = [*_remarks(entries, names), f"Class report: {write_report(rows, out)}"]
     grades = _grades(entries, rows)
+    _moodle_files.remove_outdated(out / GRADEBOOK)
+    lines += _moodle_feedback(entries, rows, out, roster, groups)
     if roster is None:
         return Filled([*lines, *write_uploads(grades, out)], True)
     (out / GRADEBOOK).unlink(missing_ok=True)  # an error must not leave an outdated one to import
     filled = fill(roster, grades, out / GRADEBOOK, columns, groups)
     return filled._replace(lines=[*lines, *filled.lines])
+
+
+def _moodle_feedback(
+    entries: Sequence[Entry],
+    rows: Sequence[Row],
+    out: Path,
+    roster: Roster | None,
+    groups: Roster | None,
+) -> list[str]:
+    """Only a worksheet tells a student's number from a group's."""
+    worksheet = next((one for one in (roster, groups) if one and one._worksheet), None)
+    if worksheet:
+        participants = _moodle_files.participants_in(worksheet, entries, groups)
+        return list(_moodle_files.write_feedback(entries, rows, participants, out))
+    participants = _moodle_files.participants_of(entries)
+    if groups or any(_GROUP_NAME.search(one.people[0].name) for one in participants):
+        return []
+    lines = list(_moodle_files.write_feedback(entries, rows, participants, out))
+    warning = "  For a group assignment, do not upload that: grade with its worksheet as --roster."
+    return lines and [*lines, warning]
 
 
 def _check_roster(

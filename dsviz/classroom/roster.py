@@ -25,12 +25,19 @@ WORKSHEET = "Moodle worksheet"  # the grades of one assignment; MOODLE is the wh
 
 # Headings, without case, spaces, punctuation or accents.
 _HEADINGS = {
-    "name": r"student|(student|full|sortable)?name|vollstandigername|nomcomplet|nombrecompleto",
-    "first": r"(first|given|fore)name|first|vorname|prenom|nombre",
-    "last": r"(last|family|sur)name|last|nachname|nom|nomdefamille|apellidos?",
+    "name": (
+        r"student|(student|full|sortable)?name|vollstandigername|nomcomplet|nom(br)?ecompleto"
+        r"|(volledige)?naam"
+    ),
+    "first": r"(first|given|fore)name|first|vorname|prenom|nombres?|voornaam|nome|imie",
+    "last": (
+        r"(last|family|sur)name|last|nachname|nom|nomdefamille|tussenvoegsels?|achternaam"
+        r"|(primer|segundo)?apellido(s|\d|paterno|materno)?|sobrenome|apelido|cognome|nazwisko"
+    ),
     "id": (
         r"(student|user|login|sisuser|sislogin|orgdefined|net|canvas|s)?id(number)?|identifier"
-        r"|username|login|user|student(number|no)|e?mail(address|adresse)?|matrikelnummer"
+        r"|username|login|user|student(number|no)|e?mail(address|adresse|adres)?|matrikelnummer"
+        r"|studentnummer|dni|matric[ou]la|numerodeidentificacao|enderecodeemail"
     ),
 }
 
@@ -100,6 +107,7 @@ class Roster:
         self.students = [place for place, row in enumerate(self.rows) if self._is_student(row)]
         if not self.students:
             raise DsvizError(f"{path} lists no students")
+        self.note = " ".join(filter(None, (self.note, self._merge_repeats(), self._doubt())))
         self._index: dict[tuple[str, str], set[int]] = defaultdict(set)
         for place in self.students:
             for key in self._keys(self.rows[place]):
@@ -133,6 +141,45 @@ class Roster:
         if len(found) > 1:
             raise NoMatchError(f"could be {' or '.join(map(self.name, sorted(found)[:3]))}")
         return next(iter(found))
+
+    def _identity(self, place: int) -> tuple[str, str]:
+        """Return a student's first id, or else their name, and their name."""
+        row = self.rows[place]
+        ids = self._ids(row)
+        parts = [*self._cells(row, "first"), *self._cells(row, "last", "name", "any")]
+        name = " ".join(" ".join(one for one in parts if one not in ids).split())
+        return " ".join([*ids, name][0].split()), name
+
+    def _ids(self, row: list[str]) -> list[str]:
+        return [*self._cells(row, "id"), *filter(_formats._ID.fullmatch, self._cells(row, "any"))]
+
+    def _merge_repeats(self) -> str:
+        """Keep one row of a student who is listed for each section, and say so."""
+        first: dict[object, int] = {}
+        for place in self.students:
+            ids = tuple(map(_id, self._ids(self.rows[place])))
+            first.setdefault((ids, squashed(self._identity(place)[1])) if ids else place, place)
+        repeats, self.students = sorted({*self.students} - {*first.values()}), [*first.values()]
+        names = "; ".join(dict.fromkeys(map(self.name, repeats)))
+        return names and f"Listed more than once, so only the first row is used: {names}."
+
+    def _doubt(self) -> str:
+        """Show how a student was read, if a column that may hold names or ids is not known."""
+        unknown = [role for role in self.roles if role in ("", "any")]
+        has_name = "name" in self.roles or {"first", "last"} <= set(self.roles)
+        if (
+            self.platform
+            or len(self.roles) == 1
+            or not unknown
+            or (has_name and "id" in self.roles)
+        ):
+            return ""
+        id, name = self._identity(self.students[0])
+        return (
+            f"Not all columns of {self.path.name} are recognized. Its first student was read as "
+            f"{name!r}, with the id {id!r}. If that is wrong, give the columns the headings ID, "
+            "First name and Last name."
+        )
 
     def _candidates(self, submitter: Submitter, person: Person) -> set[int]:
         native = {CANVAS: CANVAS, WORKSHEET: MOODLE, BLACKBOARD: BLACKBOARD}.get(self.platform)
@@ -185,7 +232,8 @@ class Roster:
             return BRIGHTSPACE
         if has("Username", "Availability") or _formats.is_blackboard(self.head):
             return BLACKBOARD
-        return MOODLE if has("Email address", "Last downloaded from this course") else ""
+        in_english = has("Email address", "Last downloaded from this course")
+        return MOODLE if in_english or _formats.is_moodle_gradebook(self.rows) else ""
 
     def _roles(self) -> list[str]:
         """Say what each column holds: by its heading, or else by its position or its cells."""
@@ -202,6 +250,10 @@ class Roster:
                 if _formats.is_blackboard([heading]):
                     return roles if i < 3 else known[:i] + roles[i:]
             return known + roles[len(known) :]
+        if self.platform == MOODLE and not {"first", "last", "id"} <= set(roles):
+            return ["first", "last", *("id" * _formats.are_emails(one) for one in columns[2:])]
+        if self.platform == MOODLE:  # its import identifies a student by the address
+            return [role or "id" * _formats.are_emails(columns[i]) for i, role in enumerate(roles)]
         if any(roles):
             return roles
         return ["any" if _formats.identifies(column) else "" for column in columns]

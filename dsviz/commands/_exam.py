@@ -21,26 +21,37 @@ def add_exam(commands: Any) -> None:
     )
     add = exam.add_argument
     add("lessons", nargs="+", metavar="LESSON", help="such as 4, 1-11, 04-quorum or all")
-    add("--secret", type=Path, required=True, metavar="FILE", help="the course secret")
+    add("--secret", type=Path, metavar="FILE", help="the course secret")
     add("--minutes", type=int, default=50, metavar="N", help="the exam's length (default: 50)")
     add("--title", default="Exam", help="another title gives other questions (default: Exam)")
     add("--pool", type=int, metavar="N", help="questions in a pool, or 0 for none (default: 30)")
     add("--out", type=Path, default=Path("exam"), metavar="DIR", help="a new or empty folder")
+    add("--without", action="append", default=[], metavar="KINDS", help="as in 11/election,break")
     add = exam.add_mutually_exclusive_group(required=True).add_argument
     add("--roster", type=Path, metavar="FILE", help="a gradebook export or a list of students")
     add("--forms", type=int, metavar="N", help="so many numbered forms, without names")
     add("--student", metavar="ID", help="only the form with this id, as for a dispute")
+    add("--list", action="store_true", help="only list the lessons' kinds of question")
     exam.set_defaults(run=_exam)
 
 
 def _exam(args: argparse.Namespace) -> int:
     from dsviz.classroom import _exam as exams
+    from dsviz.classroom._exam_kinds import listing, offered
     from dsviz.classroom.course import secret_in
+    from dsviz.classroom.roster import Roster
 
     lessons = exams.lessons_named(args.lessons)
-    exam = exams.Exam(args.title, lessons, args.minutes, secret_in(args.secret))
+    if args.list:
+        print(listing(offered(lessons, args.without)))
+        return 0
+    if args.secret is None:
+        raise DsvizError("the course secret chooses the questions: add --secret FILE")
+    exam = exams.Exam(args.title, lessons, args.minutes, secret_in(args.secret), args.without)
+    note = ""
     if args.roster is not None:
-        students = exams.students_in(args.roster)
+        roster = Roster(args.roster)
+        students, note = exams.students_in(roster), roster.note
     elif args.student is not None:
         students = [exams.Student(" ".join(args.student.split()))]
     elif 1 <= args.forms <= exams.MAX_FORMS:
@@ -49,4 +60,6 @@ def _exam(args: argparse.Namespace) -> int:
         raise DsvizError(f"--forms must be between 1 and {exams.MAX_FORMS:,}")
     pool = args.pool if args.pool is not None else 30 if args.student is None else 0
     print(exams.write_exam(exam, students, args.out, pool))
+    if note:
+        print(f"\nCheck the names before you print: {note}")
     return 0

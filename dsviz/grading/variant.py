@@ -16,6 +16,7 @@ from pathlib import Path
 
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import Lab
+from dsviz.texts import decoded
 
 LEAST = 16  # characters of a secret
 
@@ -42,8 +43,8 @@ def seed_of(secret: str, lab: str, student: str, place: int) -> int:
 def read_secret(path: Path) -> str:
     """Return the secret in a file. Raises DsvizError when it is too short to be one."""
     try:
-        secret = path.read_text(encoding="utf-8").strip()
-    except (OSError, UnicodeDecodeError) as error:
+        secret = decoded(path.read_bytes()).strip()
+    except (OSError, DsvizError) as error:
         raise DsvizError(f"the course secret {path} could not be read ({error})") from None
     if len(secret) < LEAST:
         raise DsvizError(f"the course secret in {path} must be at least {LEAST} characters long")

@@ -34,6 +34,7 @@ class Generator:
     minutes: int
     make: Callable[[Random], Question]
     shared: bool = False
+    bookkeeping: bool = False  # careful tracing is enough to answer it
 
     @property
     def id(self) -> str:
@@ -73,7 +74,14 @@ def kinds(lesson: str) -> tuple[Generator, ...]:
     if lesson not in lessons():
         raise DsvizError(f"there is no lesson {lesson!r}; there are {listed(lessons())}")
     own = [
-        Generator(lesson, name, one["title"], one["minutes"], functools.partial(_own, lesson, name))
+        Generator(
+            lesson,
+            name,
+            one["title"],
+            one["minutes"],
+            functools.partial(_own, lesson, name),
+            bookkeeping=one.get("bookkeeping", False),
+        )
         for name, one in _practice(lesson)["kinds"].items()
     ]
     protocol = protocol_of(lesson)

@@ -96,32 +96,32 @@ def test_no_word_means_both_yes_and_no():
 
 
 @pytest.mark.parametrize(
-    ("head", "time", "is_read"),
+    ("head", "time"),
     [
-        (ENGLISH, "Wednesday, 14 October 2026, 9:05 PM", True),
-        (ENGLISH, "Wednesday, October 14, 2026, 9:05 PM", True),
-        (GERMAN, "Wednesday, 14 October 2026, 21:05", True),  # a server without that locale
-        (GERMAN, "Mittwoch, 14. Oktober 2026, 21:05", False),
-        (GERMAN, "Montag, 14 September 2026, 21:05", False),  # the month alone looks English
-        (JAPANESE, "2026年 10月 14日(水曜日) 21:05", False),
-        (ARABIC, "الأربعاء، ١٤ أكتوبر ٢٠٢٦، ٩:٠٥ م", False),
-        (ENGLISH, "14/10/2026 21:05", False),  # rewritten by a spreadsheet
-        (ENGLISH, "-", False),
+        (ENGLISH, "Wednesday, 14 October 2026, 9:05 PM"),
+        (ENGLISH, "Wednesday, October 14, 2026, 9:05 PM"),
+        (GERMAN, "Wednesday, 14 October 2026, 21:05"),  # a server without that locale
+        (GERMAN, "Mittwoch, 14. Oktober 2026, 21:05"),
+        (GERMAN, "Montag, 14 September 2026, 21:05"),  # the month alone looks English
+        (JAPANESE, "2026年 10月 14日(水曜日) 21:05"),
+        (ARABIC, "الأربعاء، ١٤ أكتوبر ٢٠٢٦، ٩:٠٥ م"),
+        (ENGLISH, "14/10/2026 21:05"),  # rewritten by a spreadsheet
+        (ENGLISH, "-"),
     ],
 )
-def test_a_regrade_needs_an_option_unless_moodle_can_read_the_time(head, time, is_read, fill):
+def test_a_regrade_needs_an_option_because_the_time_zone_is_unknown(head, time, fill):
     # Only the first grade changes: the second stays, the third is new, the fourth has no notebook.
     rows = sheet(head, ["Yes"] * 4, ["7.00", "1.00", "", "5.00"], [time, time, "-", time])
     grades, said, complete = fill(rows)
     assert (grades, complete) == (["2", "1", "0", "5.00"], True)
-    assert (OPTION in said) != is_read
-    assert is_read or "Moodle will skip 1 of these grades" in said
+    assert OPTION in said
+    assert "Moodle may skip 1 of these grades" in said
 
 
 def test_earlier_feedback_without_a_grade_needs_the_option_too(fill):
     rows = sheet(GERMAN, ["Ja"] * 4, times=["Mittwoch, 14. Oktober 2026, 21:05", *"---"])
     rows = with_column(rows, GRADED, "Texteingabe", "Siehe Anhang", "", "", "")
-    assert "Moodle will skip 1 of these grades" in fill(rows)[1]
+    assert "Moodle may skip 1 of these grades" in fill(rows)[1]
 
 
 def test_the_time_of_a_submission_does_not_matter(fill):

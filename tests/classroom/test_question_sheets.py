@@ -2,6 +2,7 @@
 
 import json
 from concurrent.futures import Executor
+from types import SimpleNamespace
 
 import pytest
 from classroom.test_classroom import AtOnce
@@ -10,7 +11,7 @@ from labtools import notebook
 from marked import solution
 from markupsafe import escape
 
-from dsviz.classroom._question_sheets import write_sheets
+from dsviz.classroom._question_sheets import _new_rules_first, write_sheets
 from dsviz.commands.cli import main
 from dsviz.grading.lab import lab_named
 
@@ -89,3 +90,9 @@ def test_another_secret_chooses_other_changes(graded, tmp_path):
 def test_the_option_says_what_it_needs(graded, capsys, path, expected):
     assert main(["grade", str(graded / path), "--out", str(graded / "x"), "--questions"]) == 2
     assert expected in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(("rules", "asked"), [([6, 6, 6, 2, 6, 3], [6, 2, 3]), ([6] * 30, [6] * 3)])
+def test_a_sheet_asks_about_different_rules_where_it_can(rules, asked):
+    questions = (SimpleNamespace(answer=SimpleNamespace(rule=rule)) for rule in rules)
+    assert [one.answer.rule for one in _new_rules_first(questions)][:3] == asked

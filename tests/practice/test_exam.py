@@ -12,6 +12,7 @@ from moodle_xml_parser.parser import parse_file
 
 from dsviz.classroom import _pools
 from dsviz.classroom._exam import Exam, Student, lessons_named
+from dsviz.classroom.course import secret_in
 from dsviz.commands.cli import main
 from dsviz.practice._html import inline
 from dsviz.practice._kinds import kinds, lessons
@@ -38,7 +39,7 @@ def test_students_get_different_questions_of_the_same_kinds():
     assert sorted(kind.id for kind, _ in first) == sorted(kind.id for kind, _ in second)
     own = [{one.prompt for kind, one in form if not kind.shared} for form in (first, second)]
     assert len(own[0] & own[1]) <= 2
-    assert 110 < 1.5 * exam.points <= 120
+    assert len(exam.kinds) == 24
 
 
 def test_a_form_depends_on_the_secret_and_the_title():
@@ -57,7 +58,7 @@ def test_a_roster_in_another_encoding_gives_forms_that_can_be_made_again(exam, t
     assert exam("--roster", "roster.csv", "--title", HOSTILE, "--pool", "2") == 0
     out = tmp_path / "exam"
     page = BeautifulSoup((out / "all-forms.html").read_text("utf-8"), "html.parser")
-    assert [one.h1.text for one in page("article")] == [HOSTILE] * 3
+    assert [one.h1.text for one in page("article")] == [f"{HOSTILE}: answer sheet"] * 3
     assert "Zoë Müller" in page.text
     assert not page("script")
     assert "Answer:" not in page.text
@@ -151,3 +152,71 @@ def test_canvass_pools_are_read_back_with_their_keys(pools):
                 assert [text(labels[ident]) for ident in right] == expected
             else:
                 assert [float(number) for number in right] == [one.key]
+
+
+@pytest.mark.parametrize(("among", "minutes"), [("1-11", 70), ("all", 120)])
+def test_a_third_of_the_points_are_for_reasoning_and_none_for_bookkeeping(among, minutes):
+    for number in range(100):
+        exam = Exam("Exam", lessons_named([among]), minutes, f"{SECRET}{number}")
+        shared = [kind for kind in exam.kinds if kind.shared]
+        assert 0.27 < sum(kind.minutes for kind in shared) / exam.points < 0.4
+        assert len({kind.lesson for kind in shared}) == len(shared)
+        assert {kind.lesson for kind in exam.kinds} == set(exam.lessons)
+        assert not any(kind.bookkeeping for kind in exam.kinds)
+
+
+def test_kinds_can_be_listed_and_left_out(exam, tmp_path, capsys):
+    assert main(["exam", "11", "--list"]) == 0
+    assert "11/election" in capsys.readouterr().out
+    assert exam("--forms", "1", "--without", "11/elections") == 2
+    assert exam("--forms", "1", "--pool", "1", "--without", "3/fencing, Break,election") == 0
+    asked = {line.split()[0] for line in (tmp_path / "exam/kinds.txt").read_text().splitlines()}
+    assert asked == {"03/lost_writes", "03/diagnose", "11/commit_index", "11/diagnose"}
+    pools = (tmp_path / "exam/moodle.xml").read_text("utf-8")
+    assert "How far can the leader commit? (2 marks)" in pools
+    assert "digits only" in pools
+
+
+def test_the_answer_sheet_matches_its_key():
+    form, _, sheet, answers = Exam("Quiz", lessons()[2:5], 30, SECRET).pages(Student("1"))
+    blank, solved = (BeautifulSoup(one, "html.parser").select(".sheet li") for one in (form, sheet))
+    assert [row.span.extract().text for row in solved] == answers
+    assert {row.span.extract().text for row in blank} == {""}
+    assert blank == solved
+
+
+MOODLE_ROWS = "Test,Alpha,1001,,a@x.org,-,1760000000\nTest,Beta,1002,,b@x.org,-,1760000000"
+ROSTERS = [
+    (
+        "Studentnummer;Voornaam;Achternaam\ns1001;Test;Alpha\ns1002;Test;Beta",
+        "s1001 Test Alpha",
+        "",
+    ),
+    ("DNI;Apellido 1;Apellido 2;Nombre\n001;A;Uno;Test\n002;B;Dos;Test", "001 Test A Uno", ""),
+    (f"Nome,Sobrenome,Número de identificação,I,E,T,Último\n{MOODLE_ROWS}", "1001 Test Alpha", ""),
+    (f"Etunimi,Sukunimi,Tunniste,L,Osoite,Y,Ladattu\n{MOODLE_ROWS}", "a@x.org Test Alpha", ""),
+    ("Tunnus;Etunimi;Sukunimi\ns1001;Test;Alpha\ns1002;Test;Beta", "s1001 Test Alpha", "headings"),
+    ("ID;Nombre;Familia\n1;Test;Alpha\n2;Test;Beta", "1 Test", "headings"),
+    (
+        "ID,Name,Section\n1,Test A,Lecture\n01,Test A,Lab\n2,Test A,Lab",
+        "1 Test A",
+        "more than once",
+    ),
+    ("ID;Name\n1;Test\n2;Студент".encode("cp1251"), "1 Test", "CSV UTF-8"),
+    ("ID;Name\n1;Test\n2;学生".encode("gbk"), "1 Test", "CSV UTF-8"),
+]
+
+
+@pytest.mark.parametrize(("roster", "first", "doubt"), ROSTERS)
+def test_a_roster_is_read_or_the_doubt_is_named(roster, first, doubt, exam, tmp_path, capsys):
+    (tmp_path / "roster.csv").write_bytes(roster.encode() if isinstance(roster, str) else roster)
+    assert exam("--roster", "roster.csv", "--pool", "0", "--minutes", "5") == 0
+    _, one, _ = csv.reader((tmp_path / "exam/answers.csv").read_text("utf-8-sig").splitlines())
+    note = capsys.readouterr().out.partition("Check the names")[2]
+    assert (" ".join(one[:2]), doubt in note, bool(note)) == (first, True, bool(doubt))
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-8-sig", "utf-32"])
+def test_a_secret_is_the_same_in_any_unicode_encoding(encoding, tmp_path):
+    (tmp_path / "secret").write_bytes(f"{SECRET}\r\n".encode(encoding))
+    assert secret_in(tmp_path / "secret") == SECRET

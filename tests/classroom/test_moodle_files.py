@@ -1,0 +1,83 @@
+"""What goes back to Moodle overrides nobody without a grade, and reaches the right student."""
+
+import zipfile
+
+import pytest
+from classroom.test_gradebooks import saved, table
+
+from dsviz.classroom.gradebook import fill
+from dsviz.classroom.layout import Entry
+from dsviz.classroom.outputs import _moodle_feedback
+from dsviz.classroom.platforms import MOODLE, Person, Submitter
+from dsviz.classroom.roster import Roster
+
+FIRST, SECOND = "04-quorum", "10-cqrs"
+COLUMNS = (f"{FIRST}=Lab 4", f"{SECOND}=Lab 10")
+HEADS = (
+    "First name,Last name,ID number,Email address,Lab 4,Lab 10,Last downloaded from this course",
+    "Etunimi,Sukunimi,Tunnistenumero,Sähköpostiosoite,Lab 4,Lab 10,Viimeksi ladattu",
+)
+WORKSHEET = "Identifier,Full name,Status,Grade,Maximum grade,Grade can be changed"
+
+
+def student(name, number):
+    return Submitter(f"{name}_{number}", (Person(name),), MOODLE, number)
+
+
+ADA, BEN = student("Ada Byron", "7"), student("Ben Ito", "8")
+
+
+def roster_of(folder, *lines):
+    return Roster(saved(folder / "roster.csv", [line.split(",") for line in lines]))
+
+
+@pytest.mark.parametrize("head", HEADS)
+def test_no_file_has_a_cell_without_a_new_grade(head, tmp_path):
+    rows = ("Ada,Byron,,a@x.org,-,-", "Ben,Ito,,b@x.org,-,5.00", "Cy,Ode,,c@x.org,-,-")
+    roster = roster_of(tmp_path, head, *(f"{row},1798685934" for row in rows))
+    grades = {ADA: {FIRST: 7, SECOND: 0}, BEN: {FIRST: 9, SECOND: 5}}
+    said = "\n".join(fill(roster, grades, tmp_path / "out.csv", COLUMNS).lines)
+    first, second = (table(tmp_path / f"out-{lab}.csv")[1:] for lab in (FIRST, SECOND))
+    assert [row[-2:] for row in first] == [["a@x.org", "7"], ["b@x.org", "9"]]
+    assert [row[-2:] for row in second] == [["a@x.org", "0"]]
+    assert (said.count("Gradebook to import"), "overridden" in said) == (2, True)
+
+
+@pytest.mark.parametrize("status", ["Draft (not submitted) -  - ", "Entwurf (nicht abgegeben)"])
+def test_a_draft_and_an_overridden_grade_are_named(status, tmp_path):
+    rows = (f"Participant 7,Ada Byron,{status},,10,Yes", "Participant 8,Ben Ito,Submitted,,10,No")
+    grades = {ADA: {FIRST: 7}, BEN: {FIRST: 9}}
+    said = "\n".join(
+        fill(roster_of(tmp_path, WORKSHEET, *rows), grades, tmp_path / "out.csv").lines
+    )
+    assert "only a draft (not submitted): Ada Byron (Participant 7)." in said
+    assert "clear 'Overridden'" in said
+
+
+def feedback(folder, points, roster=None):
+    entries, rows = [Entry(who, folder, FIRST) for who, _ in points], []
+    for _, got in points:
+        (folder / f"{got}.html").write_text(str(got))
+        rows.append({"status": "marked", "lab": FIRST, "points": got, "feedback": f"{got}.html"})
+    if not _moodle_feedback(entries, rows, folder, roster, None):
+        return {}
+    with zipfile.ZipFile(folder / f"moodle-feedback-{FIRST}.zip") as archive:
+        suffix = "_assignsubmission_file/feedback.html"
+        return {name.removesuffix(suffix): int(archive.read(name)) for name in archive.namelist()}
+
+
+def test_the_zip_has_everyones_best_page_under_their_number(tmp_path):
+    points = [(ADA, 9), (ADA, 2), (student("Ada Byron", "9"), 4), (student("../José_2", "3"), 1)]
+    assert feedback(tmp_path, points) == {"Ada Byron_7": 9, "Ada Byron_9": 4, "José 2_3": 1}
+
+
+def test_a_groups_feedback_goes_to_its_members_and_not_to_its_number(tmp_path):
+    members = (
+        "7,Ada Byron,,,10,Yes,Team 1",
+        "8,Ben Ito,,,10,Yes,Team 1",
+        "9,Cy Ode,,,10,Yes,Team 2",
+    )
+    roster = roster_of(tmp_path, f"{WORKSHEET},Group", *(f"Participant {one}" for one in members))
+    points = [(student("Team 1", "9"), 6)]
+    assert feedback(tmp_path, points) == {}
+    assert feedback(tmp_path, points, roster) == {"Ada Byron_7": 6, "Ben Ito_8": 6}
