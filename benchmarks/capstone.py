@@ -15,7 +15,7 @@ from statistics import median
 import psutil
 
 from benchmarks.table import Row, against, reaching
-from dsviz.grading import _deployment
+from dsviz.grading._lab_data import deployment
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import lab_named
 from dsviz.grading.source import compiled, executed
@@ -42,8 +42,8 @@ def capstone(quick: bool, pairs: int, peers: bool) -> list[Row]:
 
 def _start(data: Path | None = None) -> Cluster:
     classes = executed(compiled(packed.read(packed.place(SLUG))))
-    nodes = _deployment.servers(lab_named(SLUG), classes)
-    cluster = Cluster(nodes, time_scale=_deployment.TIME_SCALE, redis=True, data=data)
+    nodes = deployment.servers(lab_named(SLUG), classes)
+    cluster = Cluster(nodes, time_scale=deployment.TIME_SCALE, redis=True, data=data)
     cluster.wait_for(state="leader")
     return cluster
 

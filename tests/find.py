@@ -19,10 +19,10 @@ from labtools import answers
 from marked import solution
 
 from dsviz.check.random_search.chaos import USUAL
+from dsviz.grading._lab_data.locations import folder_of, lab_module
 from dsviz.grading.kit.declare import Setting
 from dsviz.grading.kit.find import SEEDS, find
 from dsviz.grading.lab import lab_named
-from dsviz.grading.places import folder_of, lab_module
 from dsviz.grading.source import compiled, executed
 
 

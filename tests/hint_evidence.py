@@ -1,4 +1,4 @@
-"""Which failures each hint of a lab fits, as its wrong answers show. See `_hint_fit.py`."""
+"""Which failures each hint of a lab fits, as its wrong answers show. See `hint_fit.py`."""
 
 import json
 from collections import defaultdict
@@ -6,9 +6,9 @@ from collections import defaultdict
 from labtools import answers, independent_bugs, independent_solutions
 from marked import result, solution
 
-from dsviz.grading._hint_fit import key_of
-from dsviz.grading.dependencies import Dependencies
-from dsviz.grading.feedback import Reporter
+from dsviz.grading._diagnosis.dependencies import Dependencies
+from dsviz.grading._feedback.hint_fit import key_of
+from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading.run import run_check
 from dsviz.grading.source import compiled, executed
 

@@ -14,19 +14,19 @@ from pathlib import Path
 
 from labtools import ROOT, Answer
 
+from dsviz.grading._checking.scoring import scored
+from dsviz.grading._diagnosis.blame import Blame, in_this_process
+from dsviz.grading._diagnosis.dependencies import essence
+from dsviz.grading._diagnosis.outline import Outline
+from dsviz.grading._diagnosis.substitution import Swap
+from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading._search import Search
 from dsviz.grading._search.judging import Proposal, with_search
-from dsviz.grading.blame import Blame, in_this_process
-from dsviz.grading.dependencies import essence
-from dsviz.grading.feedback import Reporter
 from dsviz.grading.grade import mark_questions
 from dsviz.grading.lab import Check, Classes, Failure, Lab, Mark, Result, lab_named
-from dsviz.grading.outline import Outline
 from dsviz.grading.run import Runs, played, run_check
-from dsviz.grading.scoring import scored
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission, read_submission
-from dsviz.grading.swaps import Swap
 
 FEW = 8  # hidden seeds: directed situations refuse a wrong answer at each of them
 

@@ -30,9 +30,9 @@ from labtools import CONCEPTS, answers, guided_labs
 from marked import result, solution
 
 from dsviz.errors import DsvizError
-from dsviz.grading._hint_fit import path_of
+from dsviz.grading._feedback.hint_fit import path_of
+from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading._search.judging import last_hidden
-from dsviz.grading.feedback import Reporter
 from dsviz.grading.grade import Bench
 from dsviz.grading.lab import _UNCHECKED, Case, Check, Classes, Lab, Result
 from dsviz.grading.run import Runner, Runs, Stopped, identity, judged, one_by_one

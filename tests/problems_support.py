@@ -6,7 +6,7 @@ from functools import partial
 from labtools import CONCEPTS
 
 from dsviz.content._steps import is_problem
-from dsviz.grading._designs import OBVIOUS, REFERENCES, source_of
+from dsviz.grading._lab_data.designs import OBVIOUS, REFERENCES, source_of
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading.lab import all_labs
 from dsviz.grading.run import Runs, played

@@ -23,10 +23,10 @@ if __name__ == "__main__":
 from labtools import CONCEPTS, ROOT, answers, guided_labs, independent_bugs, independent_solutions
 from marked import solution
 
-from dsviz.grading._lab_versions import in_version
+from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._notebook.lab_versions import in_version
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import last_hidden, step_runs
-from dsviz.grading.feedback import Reporter
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import lab_named, table
 from dsviz.grading.run import Runs, run_check

@@ -72,7 +72,7 @@ EXCEPTIONS: dict[tuple[str, str], str] = {
 HEAVY = {"IPython", "anywidget", "ipywidgets", "matplotlib", "networkx", "numpy"}
 MAY_DRAW = {"draw", "widgets", "lesson", "authoring", "web", "oncall", "practice"}
 LAZY = {
-    ("dsviz.grading.magics", "IPython"),  # for a cell that is no Python, if there is one
+    ("dsviz.grading._notebook.magics", "IPython"),  # for a cell that is no Python, if there is one
     ("dsviz.check.serializability", "networkx"),  # for the cycles of a dependency graph
 }
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from dsviz.grading._lab_versions import _questions, class_names, in_version
+from dsviz.grading._notebook.lab_versions import _questions, class_names, in_version
 from dsviz.grading.lab import lab_named
 from dsviz.web import app
 from dsviz.withdrawn import _index
@@ -18,7 +18,7 @@ def test_only_an_old_notebook_loads_old_code():
     program = """
 import sys
 from dsviz.grading.lab import all_labs
-from dsviz.grading._lab_versions import for_classes
+from dsviz.grading._notebook.lab_versions import for_classes
 
 def loaded():
     return {name for name in sys.modules if name.startswith("dsviz.withdrawn.")}

@@ -7,7 +7,7 @@ from labtools import ROOT
 
 from dsviz import DsvizError
 from dsviz.content._wording import Narration, read
-from dsviz.grading import _hint_fit
+from dsviz.grading._feedback import hint_fit
 from dsviz.grading.kit._questions import read_questions
 from dsviz.oncall._pages import _cause
 
@@ -78,9 +78,9 @@ def test_a_bad_question_names_the_file_and_the_cause(tmp_path, entry, said):
 
 def test_a_reworded_hint_still_fits_the_same_failures(monkeypatch):
     slug = "11-consensus"
-    id = next(iter(_hint_fit._evidence(slug).keys() & _hint_fit.hints_of(slug).keys()))
-    monkeypatch.setitem(_hint_fit.hints_of(slug), id, "Other words.")
-    assert _hint_fit.key_of(slug, "Other words.") == id
+    id = next(iter(hint_fit._evidence(slug).keys() & hint_fit.hints_of(slug).keys()))
+    monkeypatch.setitem(hint_fit.hints_of(slug), id, "Other words.")
+    assert hint_fit.key_of(slug, "Other words.") == id
 
 
 def test_an_incomplete_incident_names_the_file_and_the_entry():

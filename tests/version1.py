@@ -11,7 +11,7 @@ from pathlib import Path
 
 from labtools import CONCEPTS, Answer
 
-from dsviz.grading._lab_versions import in_version
+from dsviz.grading._notebook.lab_versions import in_version
 from dsviz.grading.lab import lab_named
 from dsviz.grading.submission import Submission, code_of, submitted
 

@@ -12,8 +12,8 @@ import nbformat
 from dsviz.authoring import _problems
 from dsviz.authoring.lesson_files import ROOT, UNWRITTEN, words
 from dsviz.content._steps import FIRST_LAB, HINTS, Step, is_problem
-from dsviz.grading._guide import VERSION, Guide
-from dsviz.grading._lab_versions import class_names
+from dsviz.grading._lab_data.guide import VERSION, Guide
+from dsviz.grading._notebook.lab_versions import class_names
 from dsviz.grading.lab import Lab, all_labs
 
 FEWEST_STEPS, MOST_STEPS, MOST_STEPS_OF_A_DIVE = 5, 10, 14

@@ -10,8 +10,8 @@ from typing import Any
 from dsviz import problems
 from dsviz.authoring.lesson_files import words
 from dsviz.content._steps import HINTS
-from dsviz.grading._designs import REFERENCES, source_of
-from dsviz.grading._guide import Guide
+from dsviz.grading._lab_data.designs import REFERENCES, source_of
+from dsviz.grading._lab_data.guide import Guide
 from dsviz.grading.lab import Lab
 from dsviz.problems._texts import debrief_of, texts_of
 from dsviz.widgets.kit._design import MOST_QUESTIONS, SKETCH_PARTS

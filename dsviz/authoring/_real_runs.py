@@ -12,7 +12,7 @@ from dsviz import real
 from dsviz.authoring.lesson_files import ROOT
 from dsviz.content._steps import is_problem
 from dsviz.errors import DsvizError
-from dsviz.grading import _deployment
+from dsviz.grading._lab_data import deployment
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Case, Lab, all_labs, lab_named
 from dsviz.grading.source import compiled, executed
@@ -27,16 +27,16 @@ def record(lab: Lab) -> None:
     classes = executed(compiled(packed.read(packed.place(lab.slug))))
     parts: dict[str, Any] = {}
     if "lab.run_as_processes(" in notebook and not is_problem(lab.slug):
-        parts["run"] = _run(lab, _deployment.situation(lab, classes))
+        parts["run"] = _run(lab, deployment.situation(lab, classes))
     if "lab.compare_with_etcd(" in notebook:
-        parts["comparison"] = _real_runs.comparison(_deployment.servers(lab, classes), "Reference")
+        parts["comparison"] = _real_runs.comparison(deployment.servers(lab, classes), "Reference")
     if parts:
         _real_runs.place(lab).write_bytes(gzip.compress(json.dumps(parts).encode(), mtime=0))
         print(_real_runs.place(lab).relative_to(ROOT))
 
 
 def _run(lab: Lab, case: Case) -> dict[str, Any]:
-    scale = _deployment.time_scale_for(case.scenario)
+    scale = deployment.time_scale_for(case.scenario)
     trace = real.run(case.scenario, case.seed, time_scale=scale)
     verdicts = _real_runs.verdicts_of(case, trace)
     if not verdicts[0].ok:

@@ -25,7 +25,7 @@ from dsviz.authoring.recordings import TAG as NOT_COMPARED_TAG
 from dsviz.concepts import name_of
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
-from dsviz.grading._guide import VERSION
+from dsviz.grading._lab_data.guide import VERSION
 
 TEMPLATES = Path(__file__).with_name("templates")
 _LAB_FILES = (

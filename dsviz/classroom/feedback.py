@@ -15,8 +15,8 @@ from typing import Any
 from dsviz.draw.columns import as_json
 from dsviz.draw.export import PLAYER_STYLES, payload, player_script
 from dsviz.draw.theme import TOKENS
+from dsviz.grading._feedback.report import Report
 from dsviz.grading.lab import Mark, Result, _adjustment, _finding, _shows_report, sentences
-from dsviz.grading.report import Report
 from dsviz.grading.sandbox._threads import NO_ISOLATION
 
 WIDGETS = Path(__file__).parent.parent / "widgets"

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from dsviz.grading.report import Report
+from dsviz.grading._feedback.report import Report
 
 
 def write_results(row: Mapping[str, Any], path: Path, warning: str = "") -> None:

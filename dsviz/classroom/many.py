@@ -32,7 +32,7 @@ from dsviz.classroom.spreadsheet import as_text
 from dsviz.classroom.students import NoNotebook, handed_in, notebook_at, plain_name
 from dsviz.classroom.work import Task, graded, not_graded
 from dsviz.errors import DsvizError
-from dsviz.grading._lab_versions import version_of
+from dsviz.grading._notebook.lab_versions import version_of
 from dsviz.grading.lab import Mark, Result, all_labs
 from dsviz.grading.sandbox import cpu
 from dsviz.grading.submission import parsed

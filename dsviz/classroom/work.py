@@ -12,13 +12,13 @@ from typing import Any
 from dsviz.classroom.evidence import evidence
 from dsviz.classroom.feedback import page
 from dsviz.errors import DsvizError
-from dsviz.grading._lab_versions import in_version
+from dsviz.grading._notebook.lab_versions import in_version
+from dsviz.grading._notebook.python_version import Written
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Result, lab_named
 from dsviz.grading.sandbox.nursery import InfrastructureError
 from dsviz.grading.submission import Submission
-from dsviz.grading.versions import Written
 
 
 @dataclass(frozen=True)

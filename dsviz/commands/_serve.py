@@ -12,7 +12,7 @@ from pathlib import Path
 
 from dsviz.commands._serve_source import from_notebook, from_python, is_key_value
 from dsviz.errors import DsvizError
-from dsviz.grading._deployment import TIME_SCALE
+from dsviz.grading._lab_data.deployment import TIME_SCALE
 from dsviz.real import Cluster
 from dsviz.texts import read_text
 

@@ -12,9 +12,9 @@ from types import ModuleType
 from typing import Any
 
 from dsviz.errors import DsvizError, listed
-from dsviz.grading import _deployment
-from dsviz.grading._recording import guide_of
-from dsviz.grading._step_classes import unwritten
+from dsviz.grading._in_kernel.step_classes import unwritten
+from dsviz.grading._lab_data import deployment
+from dsviz.grading._lab_data.recording import guide_of
 from dsviz.grading.sandbox.child_node import why_not_loaded
 from dsviz.grading.source import FAILED, compiled, executed
 from dsviz.grading.submission import read_submission
@@ -45,7 +45,7 @@ def from_notebook(path: Path) -> System:
     if found := unwritten(guide, [classes[name] for name in guide.finished]):
         raise DsvizError(f"{'.'.join(found)} is not written yet; finish the lab, and save it")
     if guide.benchmark.key_value:
-        return _deployment.servers(lab, classes)
+        return deployment.servers(lab, classes)
     return guide.benchmark.scenario(classes)
 
 

@@ -9,10 +9,12 @@ from functools import partial
 from typing import Any
 
 from dsviz.errors import DsvizError
+from dsviz.grading._checking.scoring import scored
+from dsviz.grading._diagnosis.blame import Blame, with_classes
+from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._notebook.python_version import refuse_if_too_new
 from dsviz.grading._search import Search
 from dsviz.grading._search.judging import Proposal, with_search
-from dsviz.grading.blame import Blame, with_classes
-from dsviz.grading.feedback import Reporter
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Check, Classes, Lab, Mark, Questions, Result
 from dsviz.grading.run import Runner, Runs, Stopped, bounded, run_check
@@ -21,10 +23,8 @@ from dsviz.grading.sandbox.cpu import one_cpu
 from dsviz.grading.sandbox.judge import Host
 from dsviz.grading.sandbox.nursery import InfrastructureError, Nursery, isolation
 from dsviz.grading.sandbox.pool import Pool
-from dsviz.grading.scoring import scored
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission, answers
-from dsviz.grading.versions import refuse_if_too_new
 
 # Checks that are run at the same time. A second thread mostly waits for the interpreter lock, and
 # repeats runs that the first has not finished yet.

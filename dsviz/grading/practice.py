@@ -11,13 +11,13 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from dsviz.errors import DsvizError, listed
-from dsviz.grading._lab_versions import class_names, for_classes
-from dsviz.grading._shared_state import SharedState
-from dsviz.grading._step_classes import with_lab_names
-from dsviz.grading.feedback import Diagnose, Reporter
+from dsviz.grading._feedback.reporter import Diagnose, Reporter
+from dsviz.grading._in_kernel.dry_run import objection
+from dsviz.grading._in_kernel.shared_state import SharedState
+from dsviz.grading._in_kernel.step_classes import with_lab_names
+from dsviz.grading._notebook.lab_versions import class_names, for_classes
 from dsviz.grading.grade import Progress, mark_answers
 from dsviz.grading.lab import Check, Lab, Mark, all_labs, lab_named, table
-from dsviz.grading.rehearsal import objection
 from dsviz.grading.run import Runs, run_check
 from dsviz.grading.submission import source_of, submitted
 from dsviz.sim._watchdog import StuckHandlerError

@@ -27,7 +27,7 @@ from traitlets.config import Config
 
 from dsviz import shipped
 from dsviz.errors import DsvizError
-from dsviz.grading import _recording
+from dsviz.grading._lab_data import recording
 from dsviz.grading._questions import rules
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Lab, all_labs
@@ -169,7 +169,7 @@ def pack() -> None:
     for lab, path in masters():
         packed.write(packed.place(lab.slug), packed.cells_of(lab, path))
         if lab._guide is not None:
-            _recording.place(lab).write_text(_recording.recording(lab), encoding="utf-8")
+            recording.place(lab).write_text(recording.recording(lab), encoding="utf-8")
             rules.place(lab).write_text(rules.extracted(path), encoding="utf-8")
 
 

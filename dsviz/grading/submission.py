@@ -15,19 +15,19 @@ from pathlib import Path
 from typing import Any
 
 from dsviz.errors import DsvizError
-from dsviz.grading._cell import Cell
-from dsviz.grading._check_records import checked_cells
-from dsviz.grading._lab_versions import class_names, for_classes, in_version
-from dsviz.grading._other_answers import OtherAnswer, other_answers
-from dsviz.grading._released_given import is_released
-from dsviz.grading.arithmetic import _named_numbers, worked_out
-from dsviz.grading.gathered import gathered
+from dsviz.grading._notebook.arithmetic import _named_numbers, worked_out
+from dsviz.grading._notebook.cell import Cell
+from dsviz.grading._notebook.check_records import checked_cells
+from dsviz.grading._notebook.extraction import gathered
+from dsviz.grading._notebook.json_errors import cause
+from dsviz.grading._notebook.lab_versions import class_names, for_classes, in_version
+from dsviz.grading._notebook.magics import python_of
+from dsviz.grading._notebook.other_answers import OtherAnswer, other_answers
+from dsviz.grading._notebook.python_version import Written, version_of
+from dsviz.grading._notebook.released_given import is_released
+from dsviz.grading._notebook.statements import Statement
 from dsviz.grading.lab import Lab, Questions, all_labs, lab_named
-from dsviz.grading.magics import python_of
-from dsviz.grading.not_json import cause
-from dsviz.grading.statements import Statement
 from dsviz.grading.syntax import NOT_PYTHON, tree
-from dsviz.grading.versions import Written, version_of
 
 MAX_BYTES = 50_000_000  # most of a large notebook are its outputs
 NO_LAB = "is not a lab of this course"

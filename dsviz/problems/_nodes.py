@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, ClassVar
 
-from dsviz.grading._budgets import Classes, size_of
+from dsviz.grading._checking.budgets import Classes, size_of
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.open_loop import OpenLoop

@@ -9,7 +9,7 @@ from typing import Any
 
 from dsviz.content._steps import folder_of
 from dsviz.errors import DsvizError
-from dsviz.grading._designs import debrief_folder
+from dsviz.grading._lab_data.designs import debrief_folder
 
 
 def texts_of(slug: str) -> dict[str, Any]:

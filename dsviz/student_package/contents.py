@@ -12,7 +12,7 @@ from dsviz import __version__, shipped
 from dsviz.content import _steps
 from dsviz.content._installation import PACKAGE, STUDENT, notebooks_of
 from dsviz.errors import DsvizError
-from dsviz.grading import places
+from dsviz.grading._lab_data import locations
 from dsviz.grading.kit import _questions, packed
 from dsviz.grading.lab import Lab, all_labs
 from dsviz.student_package.declarations import sealed_sources
@@ -31,7 +31,7 @@ def student_files(hints: int = 2, solutions: bool = False) -> dict[str, bytes]:
     a design problem, whose debrief counts as a solution.
     """
     labs = all_labs().values()
-    folders = {places.folder_of(lab.slug).resolve(): lab for lab in labs}
+    folders = {locations.folder_of(lab.slug).resolve(): lab for lab in labs}
     files = {}
     for path in _package_files():
         if path.match("withdrawn/_labs/*.zip") or path.name == "cells-1.zip":
@@ -52,7 +52,7 @@ def student_files(hints: int = 2, solutions: bool = False) -> dict[str, bytes]:
                 f"cannot tell whether {path} contains solutions; move it out of the package"
             )
     for lab in labs:
-        folder = places.folder_of(lab.slug).resolve()
+        folder = locations.folder_of(lab.slug).resolve()
         homes = (f"{_name(folder)}/", f"dsviz/withdrawn/_labs/{folder.name}.py")
         own = (name for name in files if name.startswith(homes) and name.endswith(".py"))
         rewritten = sealed_sources(lab, {name: files[name].decode() for name in own})

@@ -17,7 +17,7 @@ from itertools import chain
 
 from dsviz.content._installation import PACKAGE
 from dsviz.errors import DsvizError, listed
-from dsviz.grading._lab_versions import questions_of_all_versions
+from dsviz.grading._notebook.lab_versions import questions_of_all_versions
 from dsviz.grading.kit._questions import read_questions
 from dsviz.grading.lab import Lab
 from dsviz.student_package.sealing import FORMS, sealed

@@ -10,8 +10,8 @@ from types import ModuleType
 from typing import Any, NamedTuple
 
 from dsviz import lesson
-from dsviz.grading._lab_versions import class_names
-from dsviz.grading.magics import python_of
+from dsviz.grading._notebook.lab_versions import class_names
+from dsviz.grading._notebook.magics import python_of
 from dsviz.grading.syntax import NOT_PYTHON, tree
 from dsviz.lesson._lab import _frontend
 from dsviz.web.needs import needs

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from dsviz.errors import DsvizError
-from dsviz.grading._lab_versions import class_names
+from dsviz.grading._notebook.lab_versions import class_names
 from dsviz.grading.lab import Lab
 from dsviz.grading.submission import (
     _dict,

@@ -8,7 +8,7 @@ from functools import cache, partial
 from typing import Any
 
 from dsviz.check.verdict import Verdict
-from dsviz.grading._lab_versions import with_classes_named
+from dsviz.grading._notebook.lab_versions import with_classes_named
 from dsviz.grading._search import Search
 from dsviz.grading.lab import Case, Check, Classes, Hint, Lab, Property, Question
 from dsviz.sim.scenario import Scenario

@@ -6,7 +6,7 @@ from problems_support import PROBLEMS
 from web_support import build_site, served
 
 from benchmarks.lab_page import LabPage, checks_of, solution_of
-from dsviz.grading._designs import source_of
+from dsviz.grading._lab_data.designs import source_of
 
 SLUG = "P1-url-shortener"
 HOSTILE = "</textarea><img src=x onerror=alert(1)>"

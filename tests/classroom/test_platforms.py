@@ -11,10 +11,10 @@ from labtools import ROOT, notebook
 from dsviz.classroom.layout import collect
 from dsviz.commands.cli import main
 from dsviz.errors import DsvizError
+from dsviz.grading._notebook.python_version import NewerPythonError, Written, refuse_if_too_new
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Mark, Result
 from dsviz.grading.submission import notebook_of, parsed, read_submission
-from dsviz.grading.versions import NewerPythonError, Written, refuse_if_too_new
 
 SLUG = "03-failover"
 NB = f"{SLUG}.ipynb"

@@ -3,7 +3,7 @@
 import pytest
 
 from dsviz.check.verdict import Verdict
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Rule, Setting, promises, situations
 from dsviz.grading.lab import Lab
 from dsviz.grading.run import run_check

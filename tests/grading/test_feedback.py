@@ -11,14 +11,14 @@ from marked import blamed, result, solution
 
 from dsviz.classroom.feedback import page
 from dsviz.commands.grade import as_text
-from dsviz.grading._lab_versions import in_version
-from dsviz.grading.blame import Blame, in_this_process
-from dsviz.grading.feedback import Reporter
+from dsviz.grading._checking.scoring import scored
+from dsviz.grading._diagnosis.blame import Blame, in_this_process
+from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._notebook.lab_versions import in_version
 from dsviz.grading.grade import grade
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Mark, Result, all_labs, lab_named
 from dsviz.grading.run import run_check
-from dsviz.grading.scoring import scored
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission, read_submission
 

@@ -9,12 +9,12 @@ from marked import result
 from dsviz.check.verdict import Verdict
 from dsviz.classroom.feedback import page
 from dsviz.concepts.consumer_groups.lab import _situations as cases
-from dsviz.grading.feedback import Reporter
+from dsviz.grading._checking.scoring import scored
+from dsviz.grading._feedback.report import Report
+from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading.lab import Case, Check, Lab, Mark, Result, Rule, lab_named, table
 from dsviz.grading.properties import no_errors
-from dsviz.grading.report import Report
 from dsviz.grading.run import judged, run_check
-from dsviz.grading.scoring import scored
 from dsviz.grading.source import compiled, executed
 from dsviz.sim.faults import Crash, Duplicate, Restart
 from dsviz.sim.node import Client, Node, Op

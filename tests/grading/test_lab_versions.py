@@ -14,7 +14,7 @@ from marked import FEW, _marked
 
 from dsviz.classroom.many import grade_folder, local, notebooks
 from dsviz.errors import DsvizError
-from dsviz.grading._lab_versions import in_version, version_of
+from dsviz.grading._notebook.lab_versions import in_version, version_of
 from dsviz.grading.grade import grade, mark_questions
 from dsviz.grading.lab import all_labs, table
 from dsviz.grading.practice import check

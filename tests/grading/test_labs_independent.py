@@ -11,7 +11,7 @@ import pytest
 from labtools import ROOT, answers, guided_labs, independent_bugs, independent_solutions
 from marked import blamed, result
 
-from dsviz.grading.dependencies import Dependencies, owner
+from dsviz.grading._diagnosis.dependencies import Dependencies, owner
 from dsviz.grading.lab import table
 from dsviz.grading.run import Runs, run_check
 from dsviz.grading.source import compiled, executed

@@ -8,7 +8,7 @@ from labtools import answers, guided_labs
 from marked import solution
 from matrix import Line, as_text, equivalent, golden, killed, lines, mutants, paid
 
-from dsviz.grading._hint_fit import path_of
+from dsviz.grading._feedback.hint_fit import path_of
 
 LABS = guided_labs()
 every_lab = pytest.mark.parametrize("lab", LABS.values(), ids=list(LABS))

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from dsviz._steps import Step
-from dsviz.grading._program import program
+from dsviz.grading._in_kernel.program import program
 from dsviz.grading.lab import lab_named
 
 STEPS = tuple(Step(n, name.lower(), "", (name,), "", ()) for n, name in enumerate("ABC", 1))

@@ -3,7 +3,7 @@
 import pytest
 from marked import solution
 
-from dsviz.grading.feedback import Reporter
+from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading.grade import mark
 from dsviz.grading.lab import lab_named
 from dsviz.grading.run import run_check

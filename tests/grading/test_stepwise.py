@@ -9,8 +9,8 @@ import pytest
 from labtools import ROOT, answers, guided_labs
 
 from dsviz import narration
-from dsviz.grading import _recording
-from dsviz.grading._program import program
+from dsviz.grading._in_kernel.program import program
+from dsviz.grading._lab_data import recording
 from dsviz.grading.kit import packed
 from dsviz.grading.run import Runs, judged, run_check
 from dsviz.grading.source import compiled, executed
@@ -123,8 +123,8 @@ def test_the_lessons_code_is_a_wrong_answer_that_runs(slug):
 
 @every_lab
 def test_the_recording_is_current(lab):
-    stored = _recording.place(lab).read_text(encoding="utf-8")
-    assert json.loads(stored) == json.loads(_recording.recording(lab)), "run `make labs`"
+    stored = recording.place(lab).read_text(encoding="utf-8")
+    assert json.loads(stored) == json.loads(recording.recording(lab)), "run `make labs`"
 
 
 @every_lab

@@ -10,12 +10,12 @@ from judge_support import LAB, SOLUTION
 from dsviz.concepts.quorum.lab import _directed as cases
 from dsviz.concepts.quorum.lab import _random as drawn
 from dsviz.errors import DsvizError
+from dsviz.grading._checking.scheduling import skip_turn
 from dsviz.grading.run import Runs, bounded
 from dsviz.grading.sandbox import lockstep
 from dsviz.grading.sandbox.judge import Host
 from dsviz.grading.sandbox.nursery import Channel
 from dsviz.grading.source import compiled, executed
-from dsviz.grading.turns import skip_turn
 from dsviz.sim.faults import (
     ClockDrift,
     ClockSkew,

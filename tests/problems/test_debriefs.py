@@ -2,8 +2,8 @@
 
 from problems_support import PROBLEMS
 
-from dsviz.grading import _designs
-from dsviz.grading._budgets import HOT_KEY
+from dsviz.grading._checking.budgets import HOT_KEY
+from dsviz.grading._lab_data import designs
 from dsviz.grading.run import bounded
 from dsviz.problems._nodes import SERVERS, on_servers
 from dsviz.problems.url_shortener.lab._workloads import NAME, LinkUsers
@@ -11,7 +11,7 @@ from dsviz.sim.node import Op
 
 
 def hot_key_load(requests):
-    classes = _designs.classes_of(PROBLEMS["P1-url-shortener"], "a")
+    classes = designs.classes_of(PROBLEMS["P1-url-shortener"], "a")
     url, server = "example.com/1", SERVERS[0]
     ops = [Op("shorten", url, to=server, at=1)]
     ops += [Op("resolve", url, to=server, at=30 + 300 * n / requests) for n in range(requests)]

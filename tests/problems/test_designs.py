@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from problems_support import PROBLEMS, correct, independent, replayed, violation, wrong
 
-from dsviz.grading import _designs, _recording
+from dsviz.grading._lab_data import designs, recording
 from dsviz.grading.run import bounded, run_check
 
 pytestmark = pytest.mark.untimed
@@ -54,7 +54,7 @@ def test_the_search_finds_the_stored_runs(slug, golden):
 @every_problem
 def test_the_obvious_design_passes_the_core_and_is_defeated_by_the_twist(slug):
     lab = PROBLEMS[slug]
-    classes = _designs.classes_of(lab, _designs.OBVIOUS)
+    classes = designs.classes_of(lab, designs.OBVIOUS)
     core, twist = (
         run_check(lab, one, classes, False, clock=lambda: 0.0) for one in lab.checks if one.step
     )
@@ -65,8 +65,8 @@ def test_the_obvious_design_passes_the_core_and_is_defeated_by_the_twist(slug):
 @every_problem
 def test_the_references_have_a_tenth_of_each_budget_to_spare_at_other_seeds(slug):
     lab = PROBLEMS[slug]
-    for design in _designs.REFERENCES:
-        classes = _designs.classes_of(lab, design)
+    for design in designs.REFERENCES:
+        classes = designs.classes_of(lab, design)
         for workload in lab._guide.workloads:
             for seed in range(200, 206):
                 trace, _ = bounded(workload.scenario(classes, seed), seed)
@@ -77,8 +77,8 @@ def test_the_references_have_a_tenth_of_each_budget_to_spare_at_other_seeds(slug
 @every_problem
 def test_the_recorded_costs_are_current(slug):
     lab = PROBLEMS[slug]
-    stored = json.loads(_recording.place(lab).read_text(encoding="utf-8"))
-    assert stored == json.loads(_recording.recording(lab)), "run `make labs`"
+    stored = json.loads(recording.place(lab).read_text(encoding="utf-8"))
+    assert stored == json.loads(recording.recording(lab)), "run `make labs`"
 
 
 @every_problem

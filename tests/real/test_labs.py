@@ -8,7 +8,7 @@ from labtools import guided_labs
 from real_support import CAPSTONE, reference
 
 from dsviz import DsvizError, open_lab
-from dsviz.grading._deployment import situation
+from dsviz.grading._lab_data.deployment import situation
 from dsviz.grading.lab import all_labs, lab_named
 from dsviz.lesson._lab import _frontend, _real_runs
 

@@ -10,7 +10,7 @@ import pytest
 import valkey
 from real_support import CAPSTONE, Store, client_of, connect, read_to_end, reference
 
-from dsviz.grading._deployment import TIME_SCALE, servers
+from dsviz.grading._lab_data.deployment import TIME_SCALE, servers
 from dsviz.grading.lab import lab_named
 from dsviz.real import Cluster, _redis, _resp
 

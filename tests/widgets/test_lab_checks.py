@@ -10,7 +10,7 @@ from labtools import ROOT
 
 from dsviz import lesson
 from dsviz.errors import DsvizError
-from dsviz.grading._program import without_markers
+from dsviz.grading._in_kernel.program import without_markers
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import lab_named
 from dsviz.lesson._lab import _check, _frontend

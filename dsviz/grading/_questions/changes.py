@@ -9,8 +9,8 @@ from difflib import unified_diff
 from functools import lru_cache
 from textwrap import dedent
 
-from dsviz.grading._guide import Guide
-from dsviz.grading._program import without_markers
+from dsviz.grading._in_kernel.program import without_markers
+from dsviz.grading._lab_data.guide import Guide
 
 CONTEXT = 6  # unchanged lines on each side of a change
 LONGEST_LOOP = 100_000  # iterations of a `while` loop, which a change can make endless

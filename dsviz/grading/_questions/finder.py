@@ -9,15 +9,15 @@ from itertools import chain, islice, zip_longest
 from random import Random
 
 from dsviz.check.verdict import Verdict
+from dsviz.grading._diagnosis.blame import with_classes
+from dsviz.grading._feedback.evidence import as_sentence, faults_in_words
+from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._lab_data.recording import guide_of
 from dsviz.grading._questions import fault_kinds, rules
 from dsviz.grading._questions.changes import Change, changes, runnable
 from dsviz.grading._questions.fault_kinds import kinds_of
-from dsviz.grading._recording import guide_of
 from dsviz.grading._search.judging import last_hidden, step_runs
 from dsviz.grading._search.runs import sample
-from dsviz.grading.blame import with_classes
-from dsviz.grading.evidence import as_sentence, faults_in_words
-from dsviz.grading.feedback import Reporter
 from dsviz.grading.lab import Case, Check, Classes, Lab
 from dsviz.grading.run import Runs, Stopped, played, run_check
 from dsviz.sim.faults import Crash, Fault, PowerLoss

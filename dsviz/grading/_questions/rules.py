@@ -6,13 +6,13 @@ import json
 import re
 from pathlib import Path
 
-from dsviz.grading import places
+from dsviz.grading._lab_data import locations
 from dsviz.grading.lab import Lab
 
 
 def place(lab: Lab) -> Path:
     """Return the file that `make labs` writes."""
-    return places.folder_of(lab.slug) / "lab" / "rules.json"
+    return locations.folder_of(lab.slug) / "lab" / "rules.json"
 
 
 def extracted(notebook: Path) -> str:

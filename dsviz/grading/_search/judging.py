@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from dsviz.check.verdict import Verdict
-from dsviz.grading._lab_versions import with_classes_named
+from dsviz.grading._notebook.lab_versions import with_classes_named
 from dsviz.grading._search.runs import Recipe, Search, sample
 from dsviz.grading.lab import Check, Lab, Mark
 

@@ -8,9 +8,9 @@ from random import Random
 from string import digits
 from typing import Any, NamedTuple
 
+from dsviz.grading._checking.adversary import INSTANT
 from dsviz.grading._search.model import NOISE, STOPS, FaultModel, Links, end_of
 from dsviz.grading._search.swarm import on_link, on_node, with_permanent
-from dsviz.grading.adversary import INSTANT
 from dsviz.sim.faults import Cut, Delay, Fault, Restart
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario

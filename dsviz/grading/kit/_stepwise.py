@@ -9,8 +9,8 @@ from typing import Any
 
 from dsviz import old_names
 from dsviz.content._steps import folder_of, steps_of
-from dsviz.grading._guide import Benchmark, Demo, Guide
-from dsviz.grading._lab_versions import with_classes_named
+from dsviz.grading._lab_data.guide import Benchmark, Demo, Guide
+from dsviz.grading._notebook.lab_versions import with_classes_named
 from dsviz.grading._search import Search
 from dsviz.grading.kit import packed
 from dsviz.grading.kit.declare import Attack, Setting, Situation, lab, situations

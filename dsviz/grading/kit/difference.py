@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict
 from dsviz.check.words import shown
-from dsviz.grading.evidence import _ancestors
+from dsviz.grading._feedback.evidence import _ancestors
 from dsviz.grading.kit.answers import answered_otherwise
 from dsviz.grading.kit.deeds import SENT, Act, Deed, Key, deeds, numbers_of_messages, sent, text
 from dsviz.trace import Trace

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict
-from dsviz.grading._lab_versions import version_of
+from dsviz.grading._notebook.lab_versions import version_of
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Case, Cause, Failure, Lab
 from dsviz.sim.faults import Fault

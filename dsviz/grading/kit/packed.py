@@ -11,14 +11,14 @@ from collections.abc import Mapping
 from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-from dsviz.grading import places
+from dsviz.grading._lab_data import locations
 from dsviz.grading.lab import Lab
 from dsviz.grading.submission import content_of, grade_id, notebook_of, source_of
 
 
 def place(slug: str) -> Path:
     """Return where the packed cells of a lab are; before the first `make labs` nothing is there."""
-    return places.folder_of(slug) / "cells.zip"
+    return locations.folder_of(slug) / "cells.zip"
 
 
 def given(slug: str) -> str:

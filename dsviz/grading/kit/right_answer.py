@@ -1,4 +1,4 @@
-"""Looks for the cause of a failure in a student's notebook: see `dsviz.grading.blame`.
+"""Looks for the cause of a failure in a student's notebook: see `dsviz.grading._diagnosis.blame`.
 
 It is a process of its own, so that the reference solution never reaches the student's kernel.
 """
@@ -11,8 +11,8 @@ import sys
 from contextlib import redirect_stdout
 from dataclasses import replace
 
-from dsviz.grading._lab_versions import in_version
-from dsviz.grading.blame import Blame, in_this_process
+from dsviz.grading._diagnosis.blame import Blame, in_this_process
+from dsviz.grading._notebook.lab_versions import in_version
 from dsviz.grading.kit.explain import FailingRun
 from dsviz.grading.lab import Case, Cause, Failure, lab_named
 from dsviz.grading.run import Runs, _first_violation, judged

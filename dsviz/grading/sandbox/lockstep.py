@@ -76,7 +76,7 @@ class Lockstep:
                     except Exception as error:
                         end = error
                         break
-                    let.lockstep_hub = self._hub  # for `dsviz.grading.turns`
+                    let.lockstep_hub = self._hub  # for `dsviz.grading._checking.scheduling`
                     begun.append(let)
                     self._note(let, let.switch())
                 if not begun:

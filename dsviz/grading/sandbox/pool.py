@@ -1,4 +1,4 @@
-"""Reuses a sandbox for the dozens of variants of one submission that `dsviz.grading.blame` runs.
+"""Reuses a sandbox for the dozens of variants of one submission that a diagnosis runs.
 
 No process that has seen one variant is left when the next is loaded. A pool is never shared between
 submissions.

@@ -13,17 +13,18 @@ from dsviz.answers import keep
 from dsviz.check.verdict import Verdict
 from dsviz.content._steps import Step, is_problem, progress_key
 from dsviz.errors import DsvizError
-from dsviz.grading import _designs, practice
-from dsviz.grading._check_records import output_metadata
-from dsviz.grading._program import without_markers
+from dsviz.grading import practice
+from dsviz.grading._feedback.reporter import Reporter, _step_of
+from dsviz.grading._in_kernel.dry_run import _holds_in_the_grader
+from dsviz.grading._in_kernel.program import without_markers
+from dsviz.grading._in_kernel.shared_state import SharedState
+from dsviz.grading._in_kernel.step_classes import Cells, defining_cells, relink, with_lab_names
+from dsviz.grading._lab_data import designs
+from dsviz.grading._lab_data.recording import guide_of
+from dsviz.grading._notebook.check_records import output_metadata
 from dsviz.grading._questions.finder import Answer
-from dsviz.grading._recording import guide_of
-from dsviz.grading._shared_state import SharedState
-from dsviz.grading._step_classes import Cells, defining_cells, relink, with_lab_names
-from dsviz.grading.feedback import Reporter, _step_of
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Case, Failure, Lab, Mark, Property
-from dsviz.grading.rehearsal import _holds_in_the_grader
 from dsviz.grading.submission import submitted
 from dsviz.lesson._lab import _frontend
 from dsviz.lesson._lab._questions import quiz
@@ -228,7 +229,7 @@ def diagnosis(lab: Lab, code: dict[str, str], failure: Failure) -> Callable[[], 
 def _help(lab: Lab, step: Step, code: dict[str, str]) -> Help:
     def solution() -> str:
         if is_problem(lab.slug):  # the core's solution must not give the twist's away
-            return _designs.source_of(lab.slug, _designs.OBVIOUS if step.classes else "a")
+            return designs.source_of(lab.slug, designs.OBVIOUS if step.classes else "a")
         return without_markers(packed.read(packed.place(lab.slug), step.id)[step.id])
 
     has_solution = packed.has_solution(lab.slug) and step in guide_of(lab).steps

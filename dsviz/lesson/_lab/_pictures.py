@@ -9,11 +9,12 @@ from typing import Any
 
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError, listed
-from dsviz.grading import _deployment, practice
-from dsviz.grading._program import program
-from dsviz.grading._recording import costs, guide_of, recorded
+from dsviz.grading import practice
+from dsviz.grading._in_kernel.program import program
+from dsviz.grading._in_kernel.step_classes import Cells
+from dsviz.grading._lab_data import deployment
+from dsviz.grading._lab_data.recording import costs, guide_of, recorded
 from dsviz.grading._search.judging import thorough_lab
-from dsviz.grading._step_classes import Cells
 from dsviz.grading.lab import Case, Property, lab_named
 from dsviz.grading.run import bounded, judged
 from dsviz.lesson._lab import _frontend, _real_runs
@@ -94,7 +95,7 @@ class LabPictures:
         named = self._finished(classes)
         if waiting := self._waiting(classes):
             return waiting
-        runs = _deployment.situations(self._lab, named)
+        runs = deployment.situations(self._lab, named)
         seed = 0  # the one that a playground starts with
 
         def build(situation: str) -> Scenario:
@@ -122,7 +123,7 @@ class LabPictures:
         named = self._finished(classes)
         if waiting := self._waiting(classes):
             return waiting
-        case = _deployment.situation(self._lab, named, situation)
+        case = deployment.situation(self._lab, named, situation)
         if not bounded(case.scenario, case.seed)[1]:
             return _notice(ENDLESS)
         return _real_runs.show_run(case, time_scale)
@@ -139,7 +140,7 @@ class LabPictures:
 
             if self._cluster is not None:
                 self._cluster.stop()
-            options = {"time_scale": _deployment.TIME_SCALE, "redis": True, **options}
+            options = {"time_scale": deployment.TIME_SCALE, "redis": True, **options}
             self._cluster = Cluster(nodes, **options)
             return self._cluster
         return None
@@ -159,7 +160,7 @@ class LabPictures:
         if waiting := self._waiting(classes):
             _frontend.display(waiting)
             return None
-        return _deployment.servers(self._lab, named)
+        return deployment.servers(self._lab, named)
 
     def _costs_in(self, case: Case) -> dict[str, str]:
         return costs(self._lab, case.scenario, case.seed)

@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from dsviz.grading import _deployment, _designs, _recording
-from dsviz.grading._budgets import ALWAYS_SHOWN, Workload
+from dsviz.grading._checking.budgets import ALWAYS_SHOWN, Workload
+from dsviz.grading._lab_data import deployment, designs, recording
 from dsviz.grading.lab import Case, Classes
 from dsviz.grading.run import bounded
 from dsviz.lesson._lab import _real_runs
@@ -37,8 +37,8 @@ class ProblemStages(LabPictures):
         named, workload = self._finished(classes), self._guide.workloads[bool(twist)]
         if waiting := self._waiting(classes) or self._incorrect(workload, named):
             return waiting
-        recorded = json.loads(_recording.place(self._lab).read_text("utf-8"))[workload.name]
-        designs = {"Yours": _designs.costs(workload, named)}
+        recorded = json.loads(recording.place(self._lab).read_text("utf-8"))[workload.name]
+        compared = {"Yours": designs.costs(workload, named)}
         designs |= {f"Reference {name.upper()}": one for name, one in recorded.items()}
         budgets = {metric.label: limit for metric, limit in workload.budgets.items()}
         return Costs(workload.name, designs, budgets)
@@ -54,7 +54,7 @@ class ProblemStages(LabPictures):
         named = self._finished(classes)
         if waiting := self._waiting(classes):
             return waiting
-        case = _deployment.situation(self._lab, named, situation)
+        case = deployment.situation(self._lab, named, situation)
         trace, rests = bounded(case.scenario, case.seed)
         return console(trace, case.seed, None, (0.0, None), "") if rests else _notice(ENDLESS)
 
@@ -71,11 +71,11 @@ class ProblemStages(LabPictures):
         slug = self._lab.slug
         if (texts := debrief_of(slug)) is None:
             return _notice(NO_DEBRIEF)
-        return Debrief(texts, {name: _designs.source_of(slug, name) for name in texts["designs"]})
+        return Debrief(texts, {name: designs.source_of(slug, name) for name in texts["designs"]})
 
     def _incorrect(self, workload: Workload, classes: Classes) -> Any:
         """A design that gives wrong answers would look cheap."""
-        trace, rests = bounded(workload.scenario(classes, _designs.SEED), _designs.SEED)
+        trace, rests = bounded(workload.scenario(classes, designs.SEED), designs.SEED)
         if not rests:
             return _notice(ENDLESS)
         for check in self._lab._searches[0].properties:

@@ -11,7 +11,7 @@ from typing import Any
 
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
-from dsviz.grading import _deployment, places
+from dsviz.grading._lab_data import deployment, locations
 from dsviz.grading.lab import Case, Lab
 from dsviz.grading.run import bounded
 from dsviz.lesson._lab import _frontend
@@ -32,7 +32,7 @@ def has_processes() -> bool:
 
 def place(lab: Lab) -> Path:
     """Return the file that `make real-runs` writes."""
-    return places.folder_of(lab.slug) / "lab" / FILE
+    return locations.folder_of(lab.slug) / "lab" / FILE
 
 
 def recorded(lab: Lab, part: str) -> Any:
@@ -58,7 +58,7 @@ def show_run(case: Case, time_scale: float | None) -> Player:
     """Run a situation, display its result, and return its player."""
     from dsviz import real
 
-    scale = _deployment.time_scale_for(case.scenario) if time_scale is None else time_scale
+    scale = deployment.time_scale_for(case.scenario) if time_scale is None else time_scale
     trace = real.run(case.scenario, case.seed, time_scale=scale)
     verdicts = verdicts_of(case, trace)
     about = description(case, scale)
@@ -117,7 +117,7 @@ def comparison(nodes: dict[str, Node], name: str) -> str:
     from dsviz.real import _comparison as measure
     from dsviz.texts import progress_stream
 
-    scale, sync_ms = _deployment.TIME_SCALE, measure.measured_sync_ms()
+    scale, sync_ms = deployment.TIME_SCALE, measure.measured_sync_ms()
     note = (
         f"The simulator assumed {measure.LOOPBACK_MS:g} ms for a message, and the measured "
         f"{sync_ms:.2f} ms for a sync."

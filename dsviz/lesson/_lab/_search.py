@@ -8,11 +8,11 @@ from typing import Any
 from dsviz.check.random_search.workers import awaited
 from dsviz.errors import DsvizError
 from dsviz.grading import practice
+from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._in_kernel.step_classes import Cells
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import SAMPLE, last_hidden
 from dsviz.grading._search.runs import sample
-from dsviz.grading._step_classes import Cells
-from dsviz.grading.feedback import Reporter
 from dsviz.grading.lab import Check, Classes, Failure, Lab
 from dsviz.grading.run import run_check
 from dsviz.lesson._lab import _frontend

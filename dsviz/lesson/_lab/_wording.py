@@ -6,10 +6,10 @@ import sys
 from collections.abc import Mapping, Sequence
 
 from dsviz.content._steps import Step, is_problem
-from dsviz.grading._other_answers import OtherAnswer
+from dsviz.grading._in_kernel.step_classes import Cells, has_methods, unwritten, with_syntax_error
+from dsviz.grading._lab_data.recording import guide_of
+from dsviz.grading._notebook.other_answers import OtherAnswer
 from dsviz.grading._questions.rules import titles
-from dsviz.grading._recording import guide_of
-from dsviz.grading._step_classes import Cells, has_methods, unwritten, with_syntax_error
 from dsviz.grading.lab import Lab, Mark, passing
 from dsviz.widgets.kit._check_result import Outcome
 

@@ -18,7 +18,7 @@ from dsviz.concepts.database_sharding.lab._situations import (
     STALE_FREEZE,
     places,
 )
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, situations
 from dsviz.grading.lab import Case, Classes
 from dsviz.withdrawn._old_messages import Renamed

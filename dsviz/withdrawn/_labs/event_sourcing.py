@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dsviz.concepts.event_sourcing.lab._situations import ANSWERS, CALM, DECIDES, MAILS, RUNS, STORE
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import situations
 from dsviz.withdrawn._old_messages import Renamed
 from dsviz.withdrawn._version1 import Version1

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from dsviz.concepts.eventual_consistency.lab._cluster import SITES
 from dsviz.concepts.eventual_consistency.lab._situations import CALM, CROWD, CROWDED, RUNS, STATE
-from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, situations
 from dsviz.grading.lab import Case, Classes
 from dsviz.withdrawn._old_messages import Renamed

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dsviz.concepts.idempotence.lab._cluster import APIS, BEGIN, KEEP
 from dsviz.concepts.idempotence.lab._situations import CALM, RUNS, SMALLER
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, situations
 from dsviz.withdrawn._old_messages import Renamed
 from dsviz.withdrawn._version1 import Version1

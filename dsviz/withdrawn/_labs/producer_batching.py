@@ -9,7 +9,7 @@ from dsviz.concepts.producer_batching.lab._situations import (
     SENDS_AGAIN,
     WIRED,
 )
-from dsviz.grading.adversary import Adversary, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, situations
 from dsviz.withdrawn._old_messages import Renamed
 from dsviz.withdrawn._version1 import Version1

@@ -7,7 +7,7 @@ import pytest
 
 from dsviz.check.random_search.chaos import USUAL, Schedule
 from dsviz.check.random_search.explore import hunt
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.lab import Case
 from dsviz.sim.faults import DiskFailure, PowerLoss, Restart
 from dsviz.sim.node import Client

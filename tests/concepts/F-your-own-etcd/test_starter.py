@@ -6,7 +6,7 @@ import pytest
 from labtools import ROOT, independent_solutions, notebook, written
 from marked import solution
 
-from dsviz.grading._program import program
+from dsviz.grading._in_kernel.program import program
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import lab_named, table
 from dsviz.grading.run import Runs, run_check

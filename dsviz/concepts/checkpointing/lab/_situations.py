@@ -10,7 +10,7 @@ from dsviz.check.random_search.chaos import Schedule
 from dsviz.concepts.checkpointing.lab._cluster import RECIPIENTS, cluster
 from dsviz.concepts.checkpointing.lab._properties import goes_on, sums_are_exact, told_is_kept
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat, Target
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat, Target
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Delay, Fault, PowerLoss, Restart

@@ -17,7 +17,7 @@ from dsviz.concepts.consensus.lab._cluster import (
 )
 from dsviz.concepts.consensus.lab._properties import ELECTED, JUDGED
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Partition, PowerLoss, Restart
 from dsviz.sim.node import Op

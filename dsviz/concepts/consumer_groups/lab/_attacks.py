@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dsviz.concepts.consumer_groups.lab import _coordinator_situations as coordinator
 from dsviz.concepts.consumer_groups.lab import _member_situations as member
 from dsviz.concepts.consumer_groups.lab._cluster import CHANGE
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose, Repeat
 from dsviz.grading.lab import Case, Classes
 
 HANDOVER = ("assign", "revoke", "revoked", "commit")

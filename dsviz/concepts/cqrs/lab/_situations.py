@@ -8,7 +8,7 @@ from dsviz.concepts.cqrs.lab._cluster import LATER, Lists, cluster, remade
 from dsviz.concepts.cqrs.lab._invariants import SHOPS
 from dsviz.concepts.cqrs.lab._properties import PROMISES, answered_soon, shops_are_spared
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Loss, Pause, PowerLoss, Restart
 

@@ -8,7 +8,7 @@ from dsviz.concepts.exactly_once.lab import _invariants as invariants
 from dsviz.concepts.exactly_once.lab._cluster import LOGS, Decides, cluster
 from dsviz.concepts.exactly_once.lab._properties import NO_ERRORS, OUTCOME
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import (
     Attack,
     Setting,

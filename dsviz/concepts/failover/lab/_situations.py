@@ -9,7 +9,7 @@ from dsviz.concepts.failover.lab import _invariants as invariants
 from dsviz.concepts.failover.lab._cluster import LEASE, MONITORS, SERVERS, cluster
 from dsviz.concepts.failover.lab._properties import PROMISES, a_vote_is_renewed
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import (
     ClockSkew,

@@ -15,7 +15,7 @@ from dsviz.concepts.immutability.lab._cluster import (
 )
 from dsviz.concepts.immutability.lab._properties import PROMISES, some_write_succeeds
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Delay, Duplicate, Pause, Reorder, Restart

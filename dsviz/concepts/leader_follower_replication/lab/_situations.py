@@ -14,7 +14,7 @@ from dsviz.concepts.leader_follower_replication.lab._cluster import (
 from dsviz.concepts.leader_follower_replication.lab._properties import JUDGED
 from dsviz.concepts.leader_follower_replication.lab._step_properties import confirmed_entries_match
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Partition, PowerLoss, Restart
 

@@ -8,7 +8,7 @@ from functools import partial
 from dsviz.concepts.load_balancing.lab._cluster import cluster
 from dsviz.concepts.load_balancing.lab._invariants import SERVERS, follows_the_rules
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, Restart, Slow

@@ -8,7 +8,7 @@ from functools import partial
 from dsviz.concepts.offset_management.lab._cluster import back_and_forth, cluster, new_log
 from dsviz.concepts.offset_management.lab._properties import JUDGED
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Pause, Restart
 

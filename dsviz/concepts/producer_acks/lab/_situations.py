@@ -9,7 +9,7 @@ from dsviz.concepts.producer_acks.lab import _invariants as invariants
 from dsviz.concepts.producer_acks.lab._cluster import BROKERS, Agrees, Sends, cluster
 from dsviz.concepts.producer_acks.lab._properties import OUTCOME
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import (
     Attack,
     Setting,

@@ -18,7 +18,7 @@ from dsviz.concepts.quorum.lab._cluster import (
     replicas,
 )
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose, Repeat
 from dsviz.grading.lab import Case, Classes
 from dsviz.sim.faults import Crash, Cut, Delay, Fault, Partition, PowerLoss, Restart
 

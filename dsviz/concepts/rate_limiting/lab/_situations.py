@@ -8,7 +8,7 @@ from dsviz.concepts.rate_limiting.demos import GATEWAYS
 from dsviz.concepts.rate_limiting.lab._cluster import Flow, cluster
 from dsviz.concepts.rate_limiting.lab._properties import JUDGED
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import (
     ClockSkew,

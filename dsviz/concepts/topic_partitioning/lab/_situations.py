@@ -8,7 +8,7 @@ from functools import partial
 from dsviz.concepts.topic_partitioning.lab._cluster import Takes, cluster, odd_keys
 from dsviz.concepts.topic_partitioning.lab._properties import PROMISES
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Fault, Pause, Restart
 

@@ -17,7 +17,7 @@ from dsviz.concepts.transactions.lab._cluster import (
 )
 from dsviz.concepts.transactions.lab._properties import PROPERTIES
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Delay, Fault, PowerLoss, Restart
 

@@ -10,7 +10,7 @@ from dsviz.concepts.write_ahead_log.lab import _cluster as cluster
 from dsviz.concepts.write_ahead_log.lab._cluster import BEGIN, SEGMENTS, bank, transfers
 from dsviz.concepts.write_ahead_log.lab._properties import RECOVERS, no_surprises, shares_syncs
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill, Target
+from dsviz.grading._checking.adversary import Adversary, Kill, Target
 from dsviz.grading.lab import Case, Check, Classes
 from dsviz.sim.faults import BitRot, Crash, PowerLoss, Restart
 

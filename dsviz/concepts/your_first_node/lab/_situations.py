@@ -8,7 +8,7 @@ from functools import partial
 from dsviz.concepts.your_first_node.lab._cluster import FIRST_SALE, GivenClient, shop
 from dsviz.concepts.your_first_node.lab._properties import JUDGED
 from dsviz.content._wording import feedback_text
-from dsviz.grading.adversary import Adversary, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import Crash, Cut, Duplicate, PowerLoss, Restart
 

@@ -8,7 +8,7 @@ from dsviz.content._wording import feedback_text
 from dsviz.dives.message_log import runs
 from dsviz.dives.message_log.lab._cluster import BROKERS, cluster
 from dsviz.dives.message_log.lab._properties import JUDGED
-from dsviz.grading.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import (
     Attack,
     Setting,

@@ -8,7 +8,7 @@ from dsviz.content._wording import feedback_text
 from dsviz.dives.ordering_service import runs
 from dsviz.dives.ordering_service.lab._cluster import DESKS, Silent, Wishes, cluster
 from dsviz.dives.ordering_service.lab._properties import JUDGED, PAID, SOLD, orders_end
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.grading.kit.game_day import game_day
 from dsviz.sim.faults import Crash, Cut, Delay, Pause, PowerLoss, Restart

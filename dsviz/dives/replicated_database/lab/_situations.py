@@ -10,7 +10,7 @@ from dsviz.dives.replicated_database import runs
 from dsviz.dives.replicated_database.lab import _invariants as invariants
 from dsviz.dives.replicated_database.lab._cluster import MONITORS, SERVERS, cluster, few_writes
 from dsviz.dives.replicated_database.lab._properties import ANSWERED, JUDGED
-from dsviz.grading.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import (
     Attack,
     Setting,

@@ -11,7 +11,7 @@ from dsviz.content._wording import feedback_text
 from dsviz.dives.sharded_store import runs
 from dsviz.dives.sharded_store.lab._cluster import SERVERS, asked, cluster
 from dsviz.dives.sharded_store.lab._properties import JUDGED, reads_are_near
-from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose
+from dsviz.grading._checking.adversary import Adversary, Isolate, Kill, Late, Lose
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.grading.kit.game_day import game_day
 from dsviz.grading.properties import no_errors

@@ -9,7 +9,7 @@ from dsviz.dives.stream_processor import runs
 from dsviz.dives.stream_processor.lab import _invariants
 from dsviz.dives.stream_processor.lab._cluster import LIMIT, SOURCES, WORKERS, Steady, cluster
 from dsviz.dives.stream_processor.lab._properties import COUNTING, DURABLE, nothing_in_vain
-from dsviz.grading.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.grading.kit.game_day import game_day
 from dsviz.grading.properties import no_errors

@@ -20,7 +20,7 @@ from dsviz.dives.your_own_etcd.lab._cluster import (
     with_a_burst,
 )
 from dsviz.dives.your_own_etcd.lab._properties import ANSWERED, CATCHES_UP, JUDGED
-from dsviz.grading.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
+from dsviz.grading._checking.adversary import Adversary, Isolate, Kill, Late, Lose, Repeat
 from dsviz.grading.kit import Attack, Setting, Situation, hidden, situations
 from dsviz.sim.faults import (
     Crash,

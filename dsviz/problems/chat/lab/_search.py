@@ -8,7 +8,7 @@ from math import inf
 from random import Random
 
 from dsviz.check.verdict import Verdict
-from dsviz.grading._budgets import internal_messages
+from dsviz.grading._checking.budgets import internal_messages
 from dsviz.grading._search import Links, Nodes, Search, between, long_outages, long_runs
 from dsviz.grading._search.model import ON_LINKS
 from dsviz.grading._search.runs import Cluster, Start

@@ -10,7 +10,7 @@ from itertools import combinations
 from random import Random
 from typing import Any
 
-from dsviz.grading._budgets import BYTES_SENT, MESSAGES, Metric, Workload
+from dsviz.grading._checking.budgets import BYTES_SENT, MESSAGES, Metric, Workload
 from dsviz.grading.lab import Classes
 from dsviz.problems._nodes import SERVERS, Store, Users, cluster, in_order
 from dsviz.problems._properties import answered, began, requests

@@ -8,7 +8,7 @@ from dataclasses import replace
 from random import Random
 from typing import Any
 
-from dsviz.grading._budgets import BYTES_SENT, LATENCY, Workload
+from dsviz.grading._checking.budgets import BYTES_SENT, LATENCY, Workload
 from dsviz.grading.lab import Classes
 from dsviz.problems._nodes import RETRY_MS, Users, cluster, in_order
 from dsviz.problems._properties import RESPONSE_MS

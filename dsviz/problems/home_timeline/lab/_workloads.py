@@ -7,7 +7,7 @@ from itertools import permutations
 from random import Random
 from typing import ClassVar
 
-from dsviz.grading._budgets import HOT_KEY, LATENCY, MESSAGES, Workload
+from dsviz.grading._checking.budgets import HOT_KEY, LATENCY, MESSAGES, Workload
 from dsviz.grading.lab import Classes
 from dsviz.problems._nodes import SERVERS, Users, in_order, on_servers
 from dsviz.problems._properties import RESPONSE_MS

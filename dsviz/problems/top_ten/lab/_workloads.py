@@ -8,7 +8,7 @@ from random import Random
 from string import ascii_lowercase
 from typing import Any
 
-from dsviz.grading._budgets import BYTES_SENT, BYTES_STORED, HOT_KEY, LATENCY, Workload
+from dsviz.grading._checking.budgets import BYTES_SENT, BYTES_STORED, HOT_KEY, LATENCY, Workload
 from dsviz.grading.lab import Classes
 from dsviz.problems._nodes import SERVERS, Users, in_order, on_servers
 from dsviz.problems._properties import RESPONSE_MS

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from random import Random
 from typing import ClassVar
 
-from dsviz.grading._budgets import BYTES_SENT, LATENCY, MESSAGES, Metric, Workload
+from dsviz.grading._checking.budgets import BYTES_SENT, LATENCY, MESSAGES, Metric, Workload
 from dsviz.grading.lab import Classes
 from dsviz.problems._nodes import RETRY_MS, SERVERS, Users, cluster, in_order
 from dsviz.problems.web_crawler.lab._web import Web, fetches, host_of

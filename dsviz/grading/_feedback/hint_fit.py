@@ -13,7 +13,7 @@ from pathlib import Path
 
 from dsviz.content import _wording
 from dsviz.content._steps import folder_of
-from dsviz.grading.dependencies import owner
+from dsviz.grading._diagnosis.dependencies import owner
 from dsviz.grading.lab import Cause, Failure
 
 #: By hint and by violated property, the methods that the wrong answers change.

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from itertools import zip_longest
 
-from dsviz.grading.dependencies import Dependencies, named
+from dsviz.grading._diagnosis.dependencies import Dependencies, named
+from dsviz.grading._diagnosis.outline import SENDING
+from dsviz.grading._diagnosis.substitution import Swap
 from dsviz.grading.kit.deeds import Deed, deeds, numbers_of_messages
-from dsviz.grading.outline import SENDING
-from dsviz.grading.swaps import Swap
 from dsviz.trace import Trace
 
 ACTING = {*SENDING, "disk"}

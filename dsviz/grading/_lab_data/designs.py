@@ -6,8 +6,8 @@ import json
 from pathlib import Path
 
 from dsviz.content._steps import DEBRIEF, folder_of
-from dsviz.grading._budgets import Classes, Workload
-from dsviz.grading._program import without_markers
+from dsviz.grading._checking.budgets import Classes, Workload
+from dsviz.grading._in_kernel.program import without_markers
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Lab
 from dsviz.grading.run import bounded

@@ -9,8 +9,8 @@ from difflib import get_close_matches
 from typing import NamedTuple
 
 from dsviz.check.verdict import Verdict
-from dsviz.grading.evidence import _handler, _place
-from dsviz.grading.outline import Method, Outline
+from dsviz.grading._diagnosis.outline import Method, Outline
+from dsviz.grading._feedback.evidence import _handler, _place
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
 

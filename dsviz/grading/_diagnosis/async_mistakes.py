@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Iterator
 
-from dsviz.grading.outline import Function, Outline
+from dsviz.grading._diagnosis.outline import Function, Outline
 
 
 def waiting_mistake(outline: Outline, has_futures: bool) -> str | None:

@@ -6,15 +6,15 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from dsviz.content._steps import Step, is_problem
-from dsviz.grading import _budgets
-from dsviz.grading._hint_fit import fits
-from dsviz.grading._origin import _Origin, _Rerun, _Search
-from dsviz.grading._slips import explain_exception
-from dsviz.grading.evidence import as_sentence, events_in_words, faults_in_words
+from dsviz.grading._checking import budgets
+from dsviz.grading._diagnosis.exceptions import explain_exception
+from dsviz.grading._diagnosis.origin import _Origin, _Rerun, _Search
+from dsviz.grading._diagnosis.outline import Outline, code_of_classes
+from dsviz.grading._feedback.evidence import as_sentence, events_in_words, faults_in_words
+from dsviz.grading._feedback.hint_fit import fits
+from dsviz.grading._feedback.report import Report
 from dsviz.grading.kit.explain import cause_in_another_process
 from dsviz.grading.lab import Cause, Classes, Failure, Lab, Mark
-from dsviz.grading.outline import Outline, code_of_classes
-from dsviz.grading.report import Report
 
 Diagnose = Callable[[Failure], Cause | None]
 
@@ -53,7 +53,7 @@ class Reporter:
             violation=as_sentence(violation, trace),
             run=str(case),
             faults=faults_in_words(trace),
-            events=() if verdict.check == _budgets.NAME else events,  # no one event is to blame
+            events=() if verdict.check == budgets.NAME else events,  # no one event is to blame
             cause=cause,
             hint=hint,
             origin=origin.sentence,

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from dsviz.content._steps import Step
 from dsviz.errors import DsvizError, listed
-from dsviz.grading._budgets import Workload
+from dsviz.grading._checking.budgets import Workload
 from dsviz.narration import Stop
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from textwrap import dedent, indent
 from typing import NamedTuple
 
-from dsviz.grading._guide import Guide
-from dsviz.grading.outline import Outline
+from dsviz.grading._diagnosis.outline import Outline
+from dsviz.grading._lab_data.guide import Guide
 
 _MARKER = re.compile(r"^ *(### (BEGIN|END) SOLUTION|# YOUR CODE HERE)\n?", re.MULTILINE)
 _SUPER = re.compile(r"\bsuper\(\)\.(\w+)")

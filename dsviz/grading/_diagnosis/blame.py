@@ -2,7 +2,7 @@
 
 One method, function or class at a time is replaced by the reference's. A part is blamed only
 if it is the only one whose replacement makes the failing run pass, and the other runs of the check
-too. Even then the fault may be in code that the part depends on (see `dsviz.grading.suspects`): a
+too. Even then the fault may be in code that the part depends on (see `related_code`): a
 suspect helper is named together with the part, and a suspect partner means that it is not named.
 Without a reference, or without such a part, nothing is blamed.
 """
@@ -18,14 +18,14 @@ from itertools import islice
 from typing import NamedTuple
 
 from dsviz.errors import DsvizError
+from dsviz.grading._diagnosis.related_code import Suspects, first_difference
+from dsviz.grading._diagnosis.substitution import Swap, class_swaps, method_swaps
 from dsviz.grading.kit import packed
 from dsviz.grading.kit.deeds import Deed
 from dsviz.grading.kit.difference import difference
 from dsviz.grading.lab import Case, Cause, Check, Classes, Failure
 from dsviz.grading.run import Runner, Runs, Stopped, _first_violation, bounded, judged, one_by_one
 from dsviz.grading.source import compiled, executed
-from dsviz.grading.suspects import Suspects, first_difference
-from dsviz.grading.swaps import Swap, class_swaps, method_swaps
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 

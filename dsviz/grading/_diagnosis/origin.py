@@ -13,10 +13,10 @@ from typing import NamedTuple
 
 from dsviz.check.random_search.reduce import without_idle_restarts
 from dsviz.check.verdict import Verdict
-from dsviz.grading.adversary import INSTANT
-from dsviz.grading.evidence import SENT, Row, _ancestors, _effects, _handler
+from dsviz.grading._checking.adversary import INSTANT
+from dsviz.grading._diagnosis.outline import Method, Outline
+from dsviz.grading._feedback.evidence import SENT, Row, _ancestors, _effects, _handler
 from dsviz.grading.lab import Failure
-from dsviz.grading.outline import Method, Outline
 from dsviz.sim.faults import (
     Crash,
     Cut,

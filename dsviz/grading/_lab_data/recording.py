@@ -8,8 +8,8 @@ from pathlib import Path
 from statistics import median
 
 from dsviz.errors import DsvizError
-from dsviz.grading import _designs, places
-from dsviz.grading._guide import Benchmark, Guide
+from dsviz.grading._lab_data import designs, locations
+from dsviz.grading._lab_data.guide import Benchmark, Guide
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Classes, Lab
 from dsviz.grading.run import bounded
@@ -30,7 +30,7 @@ def guide_of(lab: Lab) -> Guide:
 
 def place(lab: Lab) -> Path:
     """Return the file that `make labs` writes."""
-    return places.folder_of(lab.slug) / "lab" / "recording.json"
+    return locations.folder_of(lab.slug) / "lab" / "recording.json"
 
 
 def costs(lab: Lab, scenario: Scenario, seed: int = SEED) -> dict[str, str]:
@@ -61,7 +61,7 @@ def recording(lab: Lab) -> str:
     """Run the packed reference solution, and return the text of the file."""
     guide = guide_of(lab)
     if guide.demo is None:
-        return _designs.recording(lab, guide.workloads)
+        return designs.recording(lab, guide.workloads)
     classes: Classes = executed(compiled(packed.read(packed.place(lab.slug))))
     trace = guide.demo.scenario(classes).run(guide.demo.seed, views=True)
     parts = {

@@ -9,7 +9,7 @@ from typing import Any
 
 from dsviz import old_names
 from dsviz.errors import DsvizError
-from dsviz.grading._guide import VERSION
+from dsviz.grading._lab_data.guide import VERSION
 from dsviz.grading.lab import Case, Check, Classes, Lab, Question
 
 _CLASS = re.compile(r"^class +(\w+)", re.MULTILINE)

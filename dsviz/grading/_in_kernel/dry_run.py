@@ -16,11 +16,11 @@ from itertools import islice
 from typing import Any
 
 from dsviz.errors import DsvizError, listed
-from dsviz.grading._step_classes import _namespace
+from dsviz.grading._in_kernel.step_classes import _namespace
+from dsviz.grading._notebook.statements import Statement, statements
 from dsviz.grading.grade import Bench
 from dsviz.grading.lab import Case, Check, Classes, Lab
 from dsviz.grading.sandbox.nursery import InfrastructureError
-from dsviz.grading.statements import Statement, statements
 from dsviz.grading.submission import Submission, answers, submitted
 
 RUNS = 2  # of each check: what it is for was found out already

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from copy import deepcopy
 from functools import lru_cache
 
-from dsviz.grading.outline import Outline
+from dsviz.grading._diagnosis.outline import Outline
 
 READING = {"copy", "count", "get", "index", "items", "keys", "values"}  # methods of containers
 

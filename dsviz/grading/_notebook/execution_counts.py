@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Any
 
-from dsviz.grading._cell import Cell
+from dsviz.grading._notebook.cell import Cell
 from dsviz.grading.lab import Lab
 
 _STEP = re.compile(r"""\bstep\s*=\s*["']([^"']+)""")

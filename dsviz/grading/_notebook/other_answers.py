@@ -6,7 +6,7 @@ import ast
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from dsviz.grading._cell import Cell
+from dsviz.grading._notebook.cell import Cell
 from dsviz.grading.lab import Lab
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import cast
 
 from dsviz.errors import DsvizError, listed
-from dsviz.grading._recording import guide_of
+from dsviz.grading._lab_data.recording import guide_of
 from dsviz.grading.lab import Case, Classes, Lab
 from dsviz.sim.faults import Crash, PowerLoss
 from dsviz.sim.node import Client, Node

@@ -7,8 +7,8 @@ from collections.abc import Collection, Iterator, Mapping
 from copy import copy
 from typing import NamedTuple
 
-from dsviz.grading.dependencies import defined_by, essence
-from dsviz.grading.outline import Function, Method, Outline
+from dsviz.grading._diagnosis.dependencies import defined_by, essence
+from dsviz.grading._diagnosis.outline import Function, Method, Outline
 
 
 class Swap(NamedTuple):

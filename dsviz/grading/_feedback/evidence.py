@@ -11,8 +11,8 @@ from collections.abc import Collection, Iterator
 from dsviz.check.verdict import Verdict
 from dsviz.check.words import shown
 from dsviz.errors import listed
-from dsviz.grading.adversary import INSTANT
-from dsviz.grading.outline import Method, Outline
+from dsviz.grading._checking.adversary import INSTANT
+from dsviz.grading._diagnosis.outline import Method, Outline
 from dsviz.sim.faults import Delay, Duplicate, Fault
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Event, Message, Trace

@@ -14,14 +14,14 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import islice
 
-from dsviz.grading._cell import Cell
-from dsviz.grading._check_records import checked_cells
-from dsviz.grading._execution_counts import drafts, unique_counts
-from dsviz.grading._rebinding import Placed, superseded
-from dsviz.grading._side_effects import with_side_effects
+from dsviz.grading._notebook.cell import Cell
+from dsviz.grading._notebook.check_records import checked_cells
+from dsviz.grading._notebook.execution_counts import drafts, unique_counts
+from dsviz.grading._notebook.rebinding import Placed, superseded
+from dsviz.grading._notebook.side_effects import with_side_effects
+from dsviz.grading._notebook.statements import Statement, needed, statements
 from dsviz.grading.lab import Lab
 from dsviz.grading.source import GIVEN
-from dsviz.grading.statements import Statement, needed, statements
 
 
 @dataclass(frozen=True)

@@ -1,0 +1,1 @@
+"""Puts a failure and its diagnosis into words for the student."""

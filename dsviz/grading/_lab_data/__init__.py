@@ -1,0 +1,1 @@
+"""What a lab has besides its checks: its folder, steps, recordings and reference designs."""
