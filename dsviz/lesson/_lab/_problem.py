@@ -39,9 +39,9 @@ class ProblemStages(LabPictures):
             return waiting
         recorded = json.loads(recording.place(self._lab).read_text("utf-8"))[workload.name]
         compared = {"Yours": designs.costs(workload, named)}
-        designs |= {f"Reference {name.upper()}": one for name, one in recorded.items()}
+        compared |= {f"Reference {name.upper()}": one for name, one in recorded.items()}
         budgets = {metric.label: limit for metric, limit in workload.budgets.items()}
-        return Costs(workload.name, designs, budgets)
+        return Costs(workload.name, compared, budgets)
 
     def finish(self, *classes: type[Node]) -> Any:
         """A problem has no steps to join, so this is the chart of its final costs."""

@@ -68,7 +68,7 @@ def _small(
     last = end + CRAWL_MS + 80
     watched, since = random.choice(seeds[:2])  # servers may disagree just after it is fetched
     lookups = [(watched, at) for at in range(since + 10, since + 250, 15)]
-    lookups += [(url, random.randint(10, end + 60)) for url in urls[2:4] * 2]
+    lookups += [(url, random.randint(10, end + 60)) for url in list(urls[2:4]) * 2]
     lookups += [(url, last) for url in urls]
     ops = _requests(random, "crawl", seeds) + _requests(random, "lookup", lookups)
     users = CrawlUsers(operations=in_order(ops))
