@@ -54,7 +54,7 @@ class Request:
     @property
     def texts(self) -> list[str]:
         """The posts that the response shows or acknowledges."""
-        return [self.text or ""] if self.is_write else [text for _, _, text in self.feed]
+        return [self.text] if self.text is not None else [text for _, _, text in self.feed]
 
     def violates(self, name: str, how: str) -> Verdict:
         """Return the verdict that the response violates a property."""
