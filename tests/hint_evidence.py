@@ -42,7 +42,7 @@ def hint_evidence(lab):
             message = answer.about.get("hint") or answer.about["message"]
             by_id = "advice" in answer.about
             if hint and (message in hint or (hint[:15] in message and not by_id)):
-                found[key_of(lab.slug, hint)][mark.verdict.check] |= parts
+                found[key_of(lab, hint)][mark.verdict.check] |= parts
     lines = ["# Written by `make matrix`: the violations and the methods that each hint is about."]
     for hint, verdicts in sorted(found.items()):
         lines += ["", f"[{_toml(hint)}]"]

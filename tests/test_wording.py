@@ -9,6 +9,7 @@ from dsviz import DsvizError
 from dsviz.content._wording import Narration, read
 from dsviz.grading._feedback import hint_fit
 from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.lab import lab_named
 from dsviz.oncall._pages import _cause
 
 STOP = '[calm.write]\nname = "Write"\ntext = "It’s stored."\nhighlight = ["s", ["s", 2]]\n'
@@ -25,7 +26,16 @@ def mismatches(path):
         return ids ^ set(re.findall(r'\b_stop(?:\.at)?\(\s*"(.+?)"', code))
     if path.stem == "playground":
         return set(read(path)["missions"]) ^ set(re.findall(r'\["missions"\]\["(.+?)"', code))
-    return set(read(path)) ^ set(re.findall(r'\b_TEXT\[\s*"(.+?)"', code))
+    situations, hints = read(path).get("situations", {}), read(path).get("hints", {})
+    assert not situations.keys() & hints.keys(), f"{path} uses an id twice"
+    written = {(part, id) for id, entry in situations.items() for part in entry}
+    written |= {("hint", id) for id in hints}
+    used = {
+        (part, id)
+        for method, id in re.findall(r'\b_TEXT\.(\w+)\(\s*"(.+?)"', code)
+        for part in (("name", "advice") if method == "situation" else (method,))
+    }
+    return {id for _, id in written ^ used}
 
 
 @pytest.mark.parametrize("name", ["narration", "playground", "feedback"])
@@ -36,8 +46,8 @@ def test_the_code_and_the_text_have_the_same_ids(name):
 
 
 def test_a_renamed_id_is_noticed(tmp_path):
-    (tmp_path / "feedback.toml").write_text('new = "Why?"')
-    (tmp_path / "_steps.py").write_text('_TEXT["old"]')
+    (tmp_path / "feedback.toml").write_text('[situations.new]\nname = "calm"\nadvice = "Why?"')
+    (tmp_path / "_steps.py").write_text('_TEXT.situation("old")')
     assert mismatches(tmp_path / "feedback.toml") == {"old", "new"}
 
 
@@ -77,10 +87,11 @@ def test_a_bad_question_names_the_file_and_the_cause(tmp_path, entry, said):
 
 
 def test_a_reworded_hint_still_fits_the_same_failures(monkeypatch):
-    slug = "11-consensus"
-    id = next(iter(hint_fit._evidence(slug).keys() & hint_fit.hints_of(slug).keys()))
-    monkeypatch.setitem(hint_fit.hints_of(slug), id, "Other words.")
-    assert hint_fit.key_of(slug, "Other words.") == id
+    lab = lab_named("11-consensus")
+    situations = read(hint_fit.path_of(lab.slug).with_name("feedback.toml"))["situations"]
+    id = min(hint_fit._evidence(lab.slug).keys() & situations.keys())
+    monkeypatch.setitem(situations[id], "advice", "Other words.")
+    assert hint_fit.key_of(lab, "Other words.") == id
 
 
 def test_an_incomplete_incident_names_the_file_and_the_entry():

@@ -29,13 +29,6 @@ class Table(dict[str, Any]):
         raise DsvizError(f"{self._path} has no entry {self._prefix}{id}; add it, or restore its id")
 
 
-class _Ids(dict[str, str]):
-    """Gives each id as its own text, so that different names stay different."""
-
-    def __missing__(self, id: str) -> str:
-        return id
-
-
 @cache
 def read(path: Path) -> Table:
     """Return the contents of a file."""
@@ -52,9 +45,32 @@ def playground_text(module_file: str) -> Table:
     return read(Path(module_file).with_name("playground.toml"))
 
 
-def feedback_text(module_file: str) -> dict[str, str]:
-    """Return what the checks of a lesson or a lab say."""
-    return _Ids() if blank else read(Path(module_file).with_name(FEEDBACK))
+class Feedback:
+    """A lab's ``feedback.toml``. Without a file, each id is its own text."""
+
+    def __init__(self, table: Table | None) -> None:
+        self._table = table
+
+    def situation(self, id: str) -> tuple[str, str]:
+        """Return a situation's name and its advice."""
+        return self.name(id), self.advice(id)
+
+    def name(self, id: str) -> str:
+        """Return what a situation is called."""
+        return id if self._table is None else self._table["situations"][id]["name"]
+
+    def advice(self, id: str) -> str:
+        """Return what to ask a learner whose code fails in a situation."""
+        return id if self._table is None else self._table["situations"][id]["advice"]
+
+    def hint(self, id: str) -> str:
+        """Return advice that does not belong to one situation."""
+        return id if self._table is None else self._table["hints"][id]
+
+
+def feedback_text(module_file: str) -> Feedback:
+    """Return the texts of a lab's situations, and its other hints."""
+    return Feedback(None if blank else read(Path(module_file).with_name(FEEDBACK)))
 
 
 class Narration:

@@ -6,10 +6,7 @@ from typing import Any
 
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.checkpointing.cluster import LENGTH
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 @labeled("state matches offset")
@@ -40,7 +37,7 @@ def last_checkpoint_is_there(trace: Trace) -> Verdict:
                 f"{saved:,}."
             )
             return Verdict(name, "violated", said, began, (start.seq,))
-    return Verdict(name, "ok", _TEXT["every-restart-resumed"])
+    return Verdict(name, "ok", "Every restart resumed from the last complete checkpoint.")
 
 
 def checkpoint(trace: Trace, at: float) -> int:
@@ -66,7 +63,7 @@ def snapshot_is_whole(trace: Trace) -> Verdict:
     """Judge: the snapshot of all accounts holds as much money as there is."""
     name, parts = "the snapshot is whole", snapshot(trace)
     if len(parts) < len(trace.nodes):
-        return Verdict(name, "undecided", _TEXT["some-accounts-not"])
+        return Verdict(name, "undecided", "Some accounts have not recorded their state yet.")
     there = sum(trace.shown(node, "balance")[0][1] for node in trace.nodes)
     held = sum(amount for _, amount in parts.values())
     if held == there:

@@ -11,7 +11,6 @@ from dsviz.check.linearizability import linearizable
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consensus.cluster import _eager, _Seeker
 from dsviz.content._cast import Cast
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Cut, Fault, Partition, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
@@ -19,7 +18,6 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 from dsviz.views import Entry, Log, Status, View, with_label
 
-_TEXT = feedback_text(__file__)
 _named = Cast(__file__, "store")
 
 
@@ -75,7 +73,7 @@ def committed_entries_survive(trace: Trace) -> Verdict:
             if term == message.term and index <= message.leader_commit:
                 committed.setdefault(index, entry)
                 committed_in.setdefault(index, term)
-    return Verdict(name, "ok", _TEXT["no-commit-replaced"])
+    return Verdict(name, "ok", "No committed entry was replaced.")
 
 
 def _cluster(
@@ -310,5 +308,5 @@ def written_within_a_second(trace: Trace) -> Verdict:
     """Check that the write of `leader_crash` succeeds in time, however often it is refused."""
     name = "done within a second"
     if any(op.status == "ok" and (op.return_ms or 0) <= 2050 for op in trace.history()):
-        return Verdict(name, "ok", _TEXT["write-succeeded-within"])
-    return Verdict(name, "violated", _TEXT["write-not-succeeded"], 2050)
+        return Verdict(name, "ok", "The write succeeded within a second of its first attempt.")
+    return Verdict(name, "violated", "The write has not succeeded after a second.", 2050)

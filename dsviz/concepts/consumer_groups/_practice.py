@@ -11,12 +11,9 @@ from typing import Any, NamedTuple
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consumer_groups import cluster, demos, system
 from dsviz.content._kinds import Answer, Kind, Steps, Table, those
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Partition
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 APART_MS = 4000  # between membership changes: enough for two rounds of a rebalance
 
@@ -225,7 +222,7 @@ def _all_are_read(trace: Trace) -> Verdict:
     read = {one.partition for one in demos.fetched(trace) if one.time > trace.duration - 5000}
     if unread := sorted({"P0", "P1"} - read):
         return Verdict(name, "violated", f"No consumer reads {unread[0]} anymore.", trace.duration)
-    return Verdict(name, "ok", _TEXT["both-partitions-still"])
+    return Verdict(name, "ok", "Both partitions are still being read.")
 
 
 def protocol(system: Any, c2: Mapping[str, Any] | None = None) -> Scenario:

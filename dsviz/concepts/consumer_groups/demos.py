@@ -12,7 +12,6 @@ from typing import NamedTuple
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consumer_groups.cluster import Database, _OffsetStore
 from dsviz.content._cast import Cast
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Fault, Pause
 from dsviz.sim.network import Network, as_latency
 from dsviz.sim.node import Node
@@ -20,7 +19,6 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import Event, Trace
 from dsviz.trace._records import records_in
 
-_TEXT = feedback_text(__file__)
 _named = Cast(__file__, "billing")
 
 Kind = type[Node]
@@ -64,7 +62,7 @@ def _no_repeats(trace: Trace) -> Verdict:
             text = f"{consumer} fetched offset {offset} of {partition}, as {earlier} already had."
             return Verdict(name, "violated", text, time, tag="fetched twice")
         first[partition, offset] = consumer
-    return Verdict(name, "ok", _TEXT["no-repeat"])
+    return Verdict(name, "ok", "No order was fetched twice.")
 
 
 def billed(trace: Trace) -> str:
@@ -76,11 +74,11 @@ def billed(trace: Trace) -> str:
 
 
 def _offsets_never_go_back(trace: Trace) -> Verdict:
-    return _no_complaint(trace, "coord", "offsets never go back", _TEXT["no-offset-rewound"])
+    return _no_complaint(trace, "coord", "offsets never go back", "No offset moved backward.")
 
 
 def _no_zombie_writes(trace: Trace) -> Verdict:
-    return _no_complaint(trace, "db", "no zombie writes", _TEXT["no-zombie-write"])
+    return _no_complaint(trace, "db", "no zombie writes", "No old owner overwrote a result.")
 
 
 def _no_complaint(trace: Trace, node: str, name: str, fine: str) -> Verdict:

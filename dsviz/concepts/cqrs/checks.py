@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def missed(trace: Trace) -> list[Operation]:
@@ -26,4 +23,4 @@ def _read_your_writes(trace: Trace) -> Verdict:
         return Verdict(
             name, "violated", text, op.return_ms, (), (op.id,), entries=entries, tag="missing"
         )
-    return Verdict(name, "ok", _TEXT["every-lookup-found"])
+    return Verdict(name, "ok", "Every lookup found its order.")

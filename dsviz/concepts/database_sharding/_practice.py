@@ -11,14 +11,11 @@ from typing import Any
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.database_sharding import cluster, demos, system
 from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Cut, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 _USERS = (*cluster.USERS, "amy", "ben", "eve", "gus", "ian", "joe", "lee", "max", "pam", "zoe")
 #: Real hashes, so that the lesson's ring can place the same keys.
@@ -236,8 +233,8 @@ def _money_adds_up(trace: Trace) -> Verdict:
     if total != 300:
         return Verdict(name, "violated", f"The accounts hold {total} dollars instead of 300.")
     if trace.shown("s2", "total")[-1][1] < 0:
-        return Verdict(name, "violated", _TEXT["ada-balance-negative"])
-    return Verdict(name, "ok", _TEXT["accounts-hold-300"])
+        return Verdict(name, "violated", "Ada's balance is negative.")
+    return Verdict(name, "ok", "The accounts hold 300 dollars, and Ada's is not overdrawn.")
 
 
 def protocol(system: Any, payments: Sequence[tuple[str, int, int]]) -> Scenario:

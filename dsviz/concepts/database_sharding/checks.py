@@ -4,11 +4,8 @@ from __future__ import annotations
 
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def lost(trace: Trace) -> list[Operation]:
@@ -26,9 +23,9 @@ def acked_writes_survive(trace: Trace) -> Verdict:
     """Judge: what was acknowledged is in the bucket in the end, wherever that is."""
     name, gone = "acked writes survive", lost(trace)
     if not any(op.f == "read" and op.status == "ok" for op in trace.history()):
-        return Verdict(name, "undecided", _TEXT["bucket-could-not"])
+        return Verdict(name, "undecided", "The bucket could not be read at the end of the run.")
     if not gone:
-        return Verdict(name, "ok", _TEXT["bucket-contains-every"])
+        return Verdict(name, "ok", "The bucket contains every acknowledged write.")
     first = gone[0]
     more = f", along with {len(gone) - 1:,} more" if len(gone) > 1 else ""
     text = (
@@ -63,4 +60,4 @@ def _atomic(trace: Trace) -> Verdict:
                     entries=rows,
                     tag="half a transfer",
                 )
-    return Verdict(name, "ok", _TEXT["no-transfer-split"])
+    return Verdict(name, "ok", "No transfer committed on one shard and aborted on another.")

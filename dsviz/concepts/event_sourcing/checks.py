@@ -5,10 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 SENT = ("deliver", "drop", "flight")
 
@@ -33,7 +30,7 @@ def no_debts(trace: Trace) -> Verdict:
             if balance < 0:
                 said = f"The balance of account {stream} is {balance} after event {number}."
                 return Verdict("no debts", "violated", said, at)
-    return Verdict("no debts", "ok", _TEXT["never-overdrawn"])
+    return Verdict("no debts", "ok", "No account was ever overdrawn.")
 
 
 def balance(trace: Trace, at: float = float("inf")) -> int:
@@ -74,7 +71,7 @@ def _one_email_each(trace: Trace) -> Verdict:
             entries = (("post", totals[request.time]),)
             return Verdict(name, "violated", text, request.time, entries=entries, tag="sent twice")
         seen.add(request.data.event)
-    return Verdict(name, "ok", _TEXT["no-duplicate-email"])
+    return Verdict(name, "ok", "No email was sent twice.")
 
 
 def _same_after_rebuild(trace: Trace) -> Verdict:
@@ -88,4 +85,4 @@ def _same_after_rebuild(trace: Trace) -> Verdict:
             text = f"After event {position}, the balance was {first[position]}, and is now {now}."
             entries = (("v", str(now)),)
             return Verdict(name, "violated", text, applied.time, entries=entries, tag="differs")
-    return Verdict(name, "ok", _TEXT["each-event-gave"])
+    return Verdict(name, "ok", "Each event gave the same balance every time.")

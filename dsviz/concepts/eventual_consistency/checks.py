@@ -12,12 +12,9 @@ from dsviz.check.linearizability import linearizable
 from dsviz.check.models import register
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.eventual_consistency.cluster import SITES
-from dsviz.content._wording import feedback_text
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 from dsviz.trace._history import History, Operation
-
-_TEXT = feedback_text(__file__)
 
 _MODELS = ("linearizable", "sequential", "causal", "eventual")
 _OPERATION = re.compile(r"\[ *(read|write) +(\w+) *= *(\d+) *\]")
@@ -31,7 +28,7 @@ def judge(history: str, answer: str) -> None:
     """Print whether `answer` is the strongest model that allows a written history, and why."""
     operations, answer = _parse(history), str(answer).strip().lower()
     if answer not in _MODELS:
-        print(_TEXT["set-answer-linearizable"])
+        print('Set answer to "linearizable", "sequential", "causal" or "eventual".')
         return
     model, reason = _strongest(operations)
     print("Correct." if answer == model else "Not quite.", f"The strongest model is {model}.")
@@ -81,7 +78,7 @@ def _strongest(ops: History) -> tuple[str, str]:
         if view is None:
             return "eventual", f"No order with causes before effects explains {client}'s reads."
         views.append(f"For {client}: {_told(view)}.")
-    return "causal", " ".join([_TEXT["no-single-order"], *views])
+    return "causal", " ".join(["No single order fits, but each client has its own.", *views])
 
 
 def _happened_before(ops: History) -> _Before:
@@ -127,10 +124,12 @@ def _latest_write_wins(trace: Trace) -> Verdict:
     done = [op for op in writes if op.status == "ok"]
     held = {value for site in SITES for _, value in trace.shown(site, "holds")[-1:]}
     if len(held) != 1 or not done:
-        return Verdict(name, "undecided", _TEXT["no-write-won"], label=label)
+        return Verdict(name, "undecided", "No write has won yet.", label=label)
     last, kept = done[-1], held.pop()
     if kept == last.value or any(op.value == kept for op in writes if op.status == "info"):
-        return Verdict(name, "ok", _TEXT["newest-write-kept"], label=label, _final=True)
+        return Verdict(
+            name, "ok", "The replicas kept the most recent write.", label=label, _final=True
+        )
     text = f"{last.process} wrote {last.value} last, but the replicas kept {kept}."
     # These replicas have no disks, so a crash can lose a write. A token then blocks the reads.
     reads = [op for op in trace.history() if op.f == "read" and op.status == "ok"]
@@ -151,7 +150,7 @@ def _stays_removed(trace: Trace) -> Verdict:
                 return Verdict(
                     name, "violated", text, read.return_ms, (), (op.id, read.id), _final=True
                 )
-    return Verdict(name, "ok", _TEXT["last-read-returned"], _final=True)
+    return Verdict(name, "ok", "The last read returned no removed item.", _final=True)
 
 
 def missed(trace: Trace) -> list[Operation]:

@@ -11,14 +11,11 @@ from typing import Any
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.exactly_once import cluster, demos, system
 from dsviz.content._kinds import Answer, Kind, Table, joined, those
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Pause, fault_from_dict
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 NAMES = ("apple", "berry", "cherry", "date", "fig", "grape", "lemon")
 MARKERS = ("Commit", "Abort")
@@ -236,10 +233,10 @@ def _complete_and_ordered(trace: Trace) -> Verdict:
     name = "all results, in log order"
     for old, new in pairwise(trace.select("deliver", node="rc")):
         if new.data.values[: len(old.data.values)] != old.data.values:
-            return Verdict(name, "violated", _TEXT["read-out-of-order"], new.time)
+            return Verdict(name, "violated", "rc has read records out of order.", new.time)
     if not {"RED", "BLUE"} <= set(demos.results(trace)):
-        return Verdict(name, "violated", _TEXT["rc-not-read"], trace.duration)
-    return Verdict(name, "ok", _TEXT["rc-read-both"])
+        return Verdict(name, "violated", "rc has not read both results.", trace.duration)
+    return Verdict(name, "ok", "rc has read both results, in the order of the log.")
 
 
 def protocol(

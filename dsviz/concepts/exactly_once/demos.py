@@ -23,14 +23,12 @@ from dsviz.concepts.exactly_once.cluster import (
     OtherProducer,
 )
 from dsviz.content._cast import Cast
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Cut, Fault, Pause, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 _named = Cast(__file__, "billing")
 
 P1_CRASHES = Schedule(("Crash",), (1, 1), ("p1",), until=0.3)
@@ -55,7 +53,7 @@ def no_duplicates(trace: Trace) -> Verdict:
         if (what, node) == ("deliver", "rc") and (value := _repeated(msg.values)):
             text = f"The result for {value} has been read twice."
             return Verdict(name, "violated", text, at, entries=(("rc", value),), tag="duplicate")
-    return Verdict(name, "ok", _TEXT["no-duplicate-result"])
+    return Verdict(name, "ok", "No result has been read twice.")
 
 
 def results(trace: Trace, consumer: str = "rc") -> tuple[str, ...]:
@@ -90,7 +88,7 @@ def _no_gaps(trace: Trace) -> Verdict:
         if gaps := [value for value in ascii_uppercase if value < last and value not in read]:
             text = f"Invoicing has read {last}, but not {gaps[0]}."
             return Verdict(name, "violated", text, event.time, (event.seq,))
-    return Verdict(name, "ok", _TEXT["no-gaps"])
+    return Verdict(name, "ok", "The charges that invoicing has read have no gaps.")
 
 
 def offsets_grow(trace: Trace) -> Verdict:
@@ -100,7 +98,7 @@ def offsets_grow(trace: Trace) -> Verdict:
         if old and new is not None and new < old:
             text = f"The committed offset moved back from {old} to {new}."
             return Verdict(name, "violated", text, at)
-    return Verdict(name, "ok", _TEXT["no-offset-rewound"])
+    return Verdict(name, "ok", "The committed offset never moved back.")
 
 
 def outcome(trace: Trace) -> str:
@@ -122,7 +120,7 @@ def one_email_each(trace: Trace) -> Verdict:
     for at, sent in trace.shown("mail", "sent"):
         if value := _repeated(sent):
             return Verdict(name, "violated", f"Two emails were sent for {value}.", at)
-    return Verdict(name, "ok", _TEXT["no-duplicate-email"])
+    return Verdict(name, "ok", "No email was sent twice.")
 
 
 @dataclass(frozen=True)
@@ -240,4 +238,4 @@ def both_emails(trace: Trace) -> Verdict:
         if value not in sent:
             text = f"No email was sent for {value}."
             return Verdict(name, "violated", text, trace.duration)
-    return Verdict(name, "ok", _TEXT["every-record-email"])
+    return Verdict(name, "ok", "Every record has its email.")

@@ -4,11 +4,8 @@ from __future__ import annotations
 
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def _name(trace: Trace, node: str) -> str:
@@ -19,7 +16,7 @@ def verdict_on_lost(trace: Trace, gone: list[Operation]) -> Verdict:
     """Return the verdict on a run that lost these acknowledged writes."""
     name = "acked writes survive"
     if not gone:
-        return Verdict(name, "ok", _TEXT["no-write-lost"])
+        return Verdict(name, "ok", "No acknowledged write was lost.")
     first, more = gone[0], f", along with {len(gone) - 1:,} more" if len(gone) > 1 else ""
     text = (
         f"Write {first.value} was acknowledged at {first.return_ms:,.0f} ms but is missing at the "
@@ -44,4 +41,4 @@ def one_leader_acks(trace: Trace) -> Verdict:
             text += f", although {_name(trace, leader)} had been the leader since {since:,.0f} ms."
             tag = "ack from a replaced leader"
             return Verdict(name, "violated", text, time, (seq,), tag=tag)
-    return Verdict(name, "ok", _TEXT["no-ack-by-old-leader"])
+    return Verdict(name, "ok", "No old leader acknowledged a write after a failover.")

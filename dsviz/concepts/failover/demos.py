@@ -10,15 +10,12 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.failover import checks
 from dsviz.concepts.failover.cluster import App
 from dsviz.content._cast import Cast
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Cut, Fault, Loss, Partition, Pause
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 HOP = 10.0  # ms
 _HOUR = 3_600_000.0  # ms
@@ -120,7 +117,7 @@ def tokens_never_decrease(trace: Trace) -> Verdict:
             tag = f"accepted {writer}'s write after its lease expired"
             return Verdict(name, "violated", text, write.time, (write.seq,), entries=cell, tag=tag)
         highest = write.data.token
-    return Verdict(name, "ok", _TEXT["storage-accepted-writes"])
+    return Verdict(name, "ok", "The storage accepted writes only in the order of their leases.")
 
 
 def last_writer(trace: Trace) -> str:

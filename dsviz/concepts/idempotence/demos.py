@@ -6,15 +6,12 @@ from dataclasses import replace
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.idempotence.cluster import Owner
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Delay, Loss
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 from dsviz.views import Log, Table
-
-_TEXT = feedback_text(__file__)
 
 WIRE = 5.0  # ms from any node to any other
 
@@ -45,9 +42,9 @@ def paid_once(trace: Trace) -> Verdict:
         duplicates = tuple((_payer(trace), number) for number in range(2, entries + 1))
         return Verdict(name, "violated", sentence, paid or trace.duration, entries=duplicates)
     if entries == 1:
-        return Verdict(name, "ok", _TEXT["ledger-exactly-one"])
+        return Verdict(name, "ok", "The ledger has exactly one entry.")
     if paid is None:
-        return Verdict(name, "undecided", _TEXT["payment-still-unanswered"])
+        return Verdict(name, "undecided", "The payment was still unanswered when the run ended.")
     sentence = f"The payment was confirmed at {paid:,.0f} ms, but the ledger is empty."
     return Verdict(name, "violated", sentence, paid, entries=(("server", "k1"),))
 

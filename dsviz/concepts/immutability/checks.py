@@ -7,11 +7,8 @@ from collections.abc import Iterator
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.immutability.cluster import CHAIR
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def torn(trace: Trace) -> Iterator[Operation]:
@@ -29,7 +26,7 @@ def offers_are_whole(trace: Trace) -> Verdict:
         thing, price = op.result
         text = f"A reader saw a {thing} priced at {price}, a combination that was never written."
         return Verdict(name, "violated", text, op.return_ms, events_of(trace, op.id), (op.id,))
-    return Verdict(name, "ok", _TEXT["every-read-returned"])
+    return Verdict(name, "ok", "Every read returned an offer that was actually written.")
 
 
 def lost(trace: Trace) -> list[Operation]:
@@ -53,7 +50,7 @@ def no_item_lost(trace: Trace) -> Verdict:
     """Judge: what was appended is there."""
     name, gone = "no item lost", lost(trace)
     if not gone:
-        return Verdict(name, "ok", _TEXT["every-item-appended"])
+        return Verdict(name, "ok", "Every item that was appended is in the list.")
     first = gone[0]
     more = f", along with {len(gone) - 1:,} more" if len(gone) > 1 else ""
     text = (
@@ -68,6 +65,6 @@ def reads_succeed(trace: Trace) -> Verdict:
     name = "reads succeed"
     for op in trace.history():
         if op.f == "read" and op.status == "fail":
-            sentence = _TEXT["read-failed-because"]
+            sentence = "A read failed because its version had been deleted."
             return Verdict(name, "violated", sentence, op.return_ms)
-    return Verdict(name, "ok", _TEXT["no-reader-asked"])
+    return Verdict(name, "ok", "No reader asked for a deleted version.")

@@ -9,15 +9,12 @@ from typing import Any
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.leader_follower_replication import demos, system
 from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 STEP = 60  # ms, which is enough for a fetch and its confirmation
 
@@ -208,7 +205,7 @@ def _read_is_current(trace: Trace) -> Verdict:
     name, read = "acked writes survive", trace.history()[-1]
     newest = max(op.value for op in demos._writes(trace))
     if read.status == "ok" and (read.result or 0) >= newest:
-        return Verdict(name, "ok", _TEXT["read-returned-latest"])
+        return Verdict(name, "ok", "The read returned the latest acknowledged write.")
     text = f"The read returned {read.result or 'no value'}, although x = {newest} was acknowledged."
     return Verdict(name, "violated", text, read.return_ms, (), (read.id,))
 

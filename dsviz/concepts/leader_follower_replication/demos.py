@@ -12,7 +12,6 @@ from dsviz.check.random_search.chaos import Schedule
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.leader_follower_replication.cluster import _Monitor
 from dsviz.content._cast import Cast
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Fault, PowerLoss, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
@@ -21,7 +20,6 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 from dsviz.views import with_label
 
-_TEXT = feedback_text(__file__)
 _CAST = Cast(__file__, "database")
 
 Choice = Callable[[Mapping[str, int]], str]
@@ -56,7 +54,7 @@ def promotion_is_safe(trace: Trace, choose: Choice) -> Verdict:
             text = f"If the leader failed at {op.return_ms:,.0f} ms, promoting {chosen} would lose "
             text += f"the acknowledged write {op.value}."
             return Verdict(name, "violated", text, op.return_ms, (), (op.id,))
-    return Verdict(name, "ok", _TEXT["chosen-follower-always"])
+    return Verdict(name, "ok", "The chosen follower always had every acknowledged write.")
 
 
 def lost(trace: Trace, at: float | None = None) -> list[Any]:
@@ -88,7 +86,7 @@ def reads_own_write(trace: Trace) -> Verdict:
         if op.f == "read" and op.status == "ok" and lsn_of.get(op.result, op.value) < op.value:
             text = f"The read returned {op.result}, although w{op.value} had been acknowledged."
             return Verdict(name, "violated", text, op.return_ms, (), (op.id,))
-    return Verdict(name, "ok", _TEXT["every-read-saw"])
+    return Verdict(name, "ok", "Every read saw the write that it was looking for.")
 
 
 def _cluster(

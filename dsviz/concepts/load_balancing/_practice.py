@@ -13,14 +13,11 @@ from typing import Any
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.load_balancing import demos, system
 from dsviz.content._kinds import Answer, Kind, Table
-from dsviz.content._wording import feedback_text
 from dsviz.sim.network import Network, as_latency
 from dsviz.sim.node import Node, Op
 from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Event, Message, Trace
-
-_TEXT = feedback_text(__file__)
 
 SERVERS = ("s1", "s2", "s3")
 DEADLINE = 500  # the timeout of the lesson's balancer, in ms
@@ -227,11 +224,11 @@ def _guarantee(one_is_bad: bool, trace: Trace) -> Verdict:
     errors = [one.return_ms for one in requests if one.status == "fail"]
     problem, at = "", trace.duration
     if any(one.return_ms is None for one in requests):
-        problem = _TEXT["request-never-answered"]
+        problem = "A request was never answered."
     elif retries > 10 + len(requests) / 10:
         problem, at = f"{len(requests)} requests caused {retries} retries.", attempts[-1].time
     elif one_is_bad and errors and retries < 10:
-        problem, at = _TEXT["request-failed-although"], errors[0] or at
+        problem, at = "A request failed although one server was working.", errors[0] or at
     elif late:
         problem, at = (
             f"A server worked on an attempt that was over {DEADLINE} ms old.",
@@ -239,7 +236,7 @@ def _guarantee(one_is_bad: bool, trace: Trace) -> Verdict:
         )
     if problem:
         return Verdict("the guarantee holds", "violated", problem, at)
-    return Verdict("the guarantee holds", "ok", _TEXT["every-request-handled"])
+    return Verdict("the guarantee holds", "ok", "Every request was handled as promised.")
 
 
 def protocol(

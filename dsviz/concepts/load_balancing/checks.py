@@ -8,11 +8,8 @@ from collections.abc import Iterator
 from dsviz.check.liveness import last_fault
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Slow
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def took(trace: Trace, since: float = 0.0) -> list[float]:
@@ -75,7 +72,7 @@ def recovers(trace: Trace) -> Verdict:
     ended = [op for op in trace.history() if op.return_ms is not None]
     late = [op for op in ended if (op.call_ms or 0.0) >= since]
     if len(late) < 20:
-        return Verdict(name, "undecided", _TEXT["too-few-requests"])
+        return Verdict(name, "undecided", "Too few requests arrived after the last fault to tell.")
     lost = [op for op in late if op.status != "ok"]
     share = 1 - len(lost) / len(late)
     said = f"Of the {len(late):,} requests sent after {since:,.0f} ms, {share:.0%} succeeded"

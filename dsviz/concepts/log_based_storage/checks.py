@@ -6,11 +6,8 @@ from collections.abc import Iterator
 
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 from dsviz.trace._history import History, Operation
-
-_TEXT = feedback_text(__file__)
 
 
 @labeled("reads return the latest value")
@@ -22,7 +19,7 @@ def newest_value_counts(trace: Trace) -> Verdict:
         events = events_of(trace, *ids)
         tag = "a deleted value" if last and last.f == "delete" else ""
         return Verdict(name, "violated", in_words(read, last), read.return_ms, events, ids, tag=tag)
-    return Verdict(name, "ok", _TEXT["every-read-returned"])
+    return Verdict(name, "ok", "Every read returned the latest value.")
 
 
 def wrong_reads(history: History) -> Iterator[tuple[Operation, Operation | None]]:

@@ -14,7 +14,6 @@ from dsviz.concepts.log_based_storage import pictures
 from dsviz.concepts.log_based_storage.checks import newest_value_counts, wrong_reads
 from dsviz.concepts.log_based_storage.cluster import SSTable, Storage, changes, stored
 from dsviz.content._cast import Cast
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
@@ -22,7 +21,6 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 from dsviz.views import View, with_label
 
-_TEXT = feedback_text(__file__)
 _named = Cast(__file__, "shop")
 
 #: One memtable's worth of writes on each line; None deletes the key.
@@ -95,7 +93,7 @@ def _no_stall(trace: Trace) -> Verdict:
         if (trace.duration if op.return_ms is None else op.return_ms) > deadline:
             sentence = f"The shop waited more than a second for its put of {op.key}."
             return Verdict(name, "violated", sentence, deadline, tag="writes stalled")
-    return Verdict(name, "ok", _TEXT["no-long-wait"])
+    return Verdict(name, "ok", "No put waited for more than a second.")
 
 
 def two_flushes(tree: Node) -> Scenario:

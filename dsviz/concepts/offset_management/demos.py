@@ -15,14 +15,11 @@ from dsviz.concepts.offset_management.cluster import (
     Database,
     _connected,
 )
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 CRASHES = Schedule(("Crash",), (1, 1), ("c",), until=0.3)
 _BUSY_ARRIVALS = range(4, 4001, 4)
@@ -69,7 +66,7 @@ def nothing_is_skipped(trace: Trace) -> Verdict:
         said = f"The consumer continued at offset {offset}, and skipped {_names(gone)}."
         cells = tuple((pictures.ROW, one) for one in gone)
         return Verdict(name, "violated", said, at, (event,), entries=cells)
-    return Verdict(name, "ok", _TEXT["no-record-skipped"])
+    return Verdict(name, "ok", "No record was skipped.")
 
 
 def no_duplicates(trace: Trace) -> Verdict:
@@ -80,7 +77,7 @@ def no_duplicates(trace: Trace) -> Verdict:
             said = f"The consumer processed m{offset} twice."
             return Verdict(name, "violated", said, at, (event,), entries=(("db", offset),))
         seen.add(offset)
-    return Verdict(name, "ok", _TEXT["no-record-repeated"])
+    return Verdict(name, "ok", "No record was processed twice.")
 
 
 def catches_up(trace: Trace) -> Verdict:
@@ -88,7 +85,7 @@ def catches_up(trace: Trace) -> Verdict:
     name = "the consumer catches up"
     if left := _unhandled(trace, Broker.backlog):
         return Verdict(name, "violated", f"Still unprocessed: {_names(left)}.", trace.duration)
-    return Verdict(name, "ok", _TEXT["every-record-processed"])
+    return Verdict(name, "ok", "Every record was processed or dead-lettered.")
 
 
 def processed(trace: Trace) -> list[int]:

@@ -7,11 +7,8 @@ from typing import Any
 
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def found(trace: Trace) -> tuple[Any, ...]:
@@ -40,7 +37,7 @@ def acked_records_survive(trace: Trace) -> Verdict:
     if _last_read(trace) is None:
         return _unread(name)
     if not gone:
-        return Verdict(name, "ok", _TEXT["every-acknowledged-record"])
+        return Verdict(name, "ok", "Every acknowledged record is in the log.")
     first = gone[0]
     at = first.return_ms
     more = f", along with {len(gone) - 1:,} more" if len(gone) > 1 else ""
@@ -57,7 +54,7 @@ def no_record_twice(trace: Trace) -> Verdict:
     if read is None:
         return _unread(name)
     if not again:
-        return Verdict(name, "ok", _TEXT["no-duplicates"])
+        return Verdict(name, "ok", "The log contains no duplicates.")
     text = f"Record {again[0]} is in the log more than once"
     more = f", along with {len(again) - 1:,} more" if len(again) > 1 else ""
     return Verdict(
@@ -74,7 +71,7 @@ def _last_read(trace: Trace) -> Operation | None:
 
 
 def _unread(name: str) -> Verdict:
-    return Verdict(name, "undecided", _TEXT["log-could-not"])
+    return Verdict(name, "undecided", "The log could not be read to the end.")
 
 
 def fates(trace: Trace) -> dict[tuple[str, str], int]:

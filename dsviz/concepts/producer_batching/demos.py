@@ -10,15 +10,12 @@ from statistics import fmean
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_batching.cluster import Application, Broker, TimedApplication, _Crowd
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Crash, Fault, Pause, Restart
 from dsviz.sim.latency import Constant
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
-
-_TEXT = feedback_text(__file__)
 
 IN_PROCESS = {("app", "p"): 0.0, ("p", "app"): 0.0}  # a call of send() goes through no network
 
@@ -50,7 +47,7 @@ def nothing_is_lost(trace: Trace) -> Verdict:
                 text = f"Record {record} was deleted from the outbox but never reached the log."
                 return Verdict(name, "violated", text, at)
         before = outbox
-    return Verdict(name, "ok", _TEXT["every-record-outbox"])
+    return Verdict(name, "ok", "Every record is in the outbox or in the log.")
 
 
 def in_order(trace: Trace) -> Verdict:
@@ -63,7 +60,7 @@ def in_order(trace: Trace) -> Verdict:
             return Verdict(name, "violated", text, at)
         newest = max(newest, batch)
         seen.add(batch)
-    return Verdict(name, "ok", _TEXT["log-records-order"])
+    return Verdict(name, "ok", "The log has the records in the order they were sent.")
 
 
 def _system(
@@ -120,7 +117,7 @@ def shutdown(producer: Node) -> str:
         return "flush() never returned."
     at = returned[0].time
     count = len(stored(trace, until=at))
-    verdict = _TEXT["safe-exit"] if count == 6 else _TEXT["exiting-now-can"]
+    verdict = "It is safe to exit." if count == 6 else "Exiting now can lose records."
     return f"flush() returned at {at:g} ms, with {count} of 6 records in the log. {verdict}"
 
 
@@ -173,7 +170,7 @@ def _no_duplicates(trace: Trace) -> Verdict:
         if batch in seen:
             return Verdict(name, "violated", f"Batch {batch} was appended twice.", at)
         seen.add(batch)
-    return Verdict(name, "ok", _TEXT["no-duplicate-batch"])
+    return Verdict(name, "ok", "No batch was appended twice.")
 
 
 def _steady(application: type[Application], producer: Node, broker: type[Broker]) -> Scenario:

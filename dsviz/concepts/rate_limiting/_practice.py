@@ -13,13 +13,10 @@ from dsviz.concepts.rate_limiting import demos, system
 from dsviz.concepts.rate_limiting.checks import BURST, RATE
 from dsviz.concepts.rate_limiting.cluster import WIRE_MS, WORK_MS, Caller
 from dsviz.content._kinds import Answer, Kind, Table, joined
-from dsviz.content._wording import feedback_text
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def _successes(scenario: Scenario, options: Sequence[str]) -> Answer:
@@ -198,9 +195,9 @@ def _no_wasted_work(trace: Trace) -> Verdict:
     deadlines = {one.data.number: one.data.deadline for one in trace.select("deliver", kind="work")}
     for one in trace.select("deliver", kind="ok"):
         if one.peer == "backend" and one.time + WIRE_MS > deadlines[one.data.number]:
-            text = _TEXT["served-too-late"]
+            text = "The backend served a request too late for its client."
             return Verdict(name, "violated", text, one.time)
-    return Verdict(name, "ok", _TEXT["every-request-backend"])
+    return Verdict(name, "ok", "Every request that the backend served was answered in time.")
 
 
 def protocol(

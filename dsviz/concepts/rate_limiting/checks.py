@@ -5,10 +5,7 @@ from __future__ import annotations
 from collections import Counter
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 RATE, BURST = 10, 5  # the limit that every client is promised
 
@@ -83,4 +80,4 @@ def bob_is_served(trace: Trace) -> Verdict:
             outcome = "was rejected" if op.status == "fail" else "timed out"
             text = f"Bob is below his limit, but his request at {op.call_ms:,.0f} ms {outcome}."
             return Verdict(name, "violated", text, op.return_ms, (), (op.id,), tag=outcome)
-    return Verdict(name, "ok", _TEXT["bob-unaffected"])
+    return Verdict(name, "ok", "None of Bob's requests failed.")

@@ -8,11 +8,8 @@ from types import SimpleNamespace
 from typing import Any
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 MAX_LEAD = 500.0  # ms by which a timestamp may be ahead of the true time
 #: The node of each event in lamport-exercise.svg. Causes are listed before their effects.
@@ -84,7 +81,7 @@ def stamp_diagram(clock_type: Callable[[Any], Any]) -> dict[str, Any]:
 def judge(answers: Mapping[str, Any], clock_type: Callable[[Any], Any]) -> None:
     """Print a hint for the first wrong answer, because later mistakes may only follow from it."""
     if not any(answers.values()):
-        print(_TEXT["replace-each-0"])
+        print("Replace each 0 with the event's timestamp, and run the cell again.")
         return
     previous = dict.fromkeys("abc", 0)
     for event, right in stamp_diagram(clock_type).items():

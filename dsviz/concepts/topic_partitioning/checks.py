@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def disordered(trace: Trace) -> list[str]:
@@ -39,4 +36,6 @@ def keys_in_order(trace: Trace) -> Verdict:
                 name, "violated", text, row.time, (event, row.seq), entries=cells, tag=tag
             )
         newest[key] = (seq, row.seq, number)
-    return Verdict(name, "ok", _TEXT["records-every-key"])
+    return Verdict(
+        name, "ok", "The records of every key were processed in the order they were sent."
+    )

@@ -9,15 +9,13 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ClassVar
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.sim.faults import PowerLoss
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
 from dsviz.views import Entry, Log, Status, Table, View, with_label
-
-_TEXT = feedback_text(__file__)
 
 _stop = Narration(__file__)
 RACKS = {"A": ("b1", "b2"), "B": ("b3", "b4"), "C": ("b5", "b6")}
@@ -132,7 +130,7 @@ def rack_failure(
     def writable(trace: Trace) -> Verdict:
         name, stuck = "partitions accept writes", unwritable(trace, placement)
         if not stuck:
-            return Verdict(name, "ok", _TEXT["every-partition-leader"])
+            return Verdict(name, "ok", "Every partition has a leader and a large enough ISR.")
         listed = ", ".join(f"P{number}" for number in stuck)
         return Verdict(name, "violated", f"No writes succeed on {listed}.", trace.duration)
 

@@ -8,7 +8,6 @@ from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.producer_acks import checks
-from dsviz.content._wording import feedback_text
 from dsviz.dives._parts.consumer_groups.nodes import Sink
 from dsviz.dives.message_log.nodes import (
     BROKERS,
@@ -36,8 +35,6 @@ from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 class Done(NamedTuple):
@@ -127,7 +124,7 @@ def somebody_does_it(trace: Trace) -> Verdict:
             more = f" ({len(times)} violations in total)." if times[1:] else "."
             text = f"{_VIOLATIONS[promise]} at {times[0]:,.0f} ms{more}"
             return Verdict("orders get done", "violated", text, times[0], tag=_TAGS[promise])
-    return Verdict("orders get done", "ok", _TEXT["every-acknowledged-order"])
+    return Verdict("orders get done", "ok", "Every acknowledged order was processed.")
 
 
 CHECKS = (*checks.CHECKS, somebody_does_it)

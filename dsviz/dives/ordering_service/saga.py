@@ -7,7 +7,7 @@ from typing import Any, ClassVar, NamedTuple
 
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.sim.faults import Cut, Delay, Fault
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
@@ -15,8 +15,6 @@ from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
 from dsviz.views import Entry, Log, Table, View
-
-_TEXT = feedback_text(__file__)
 
 _stop = Narration(__file__)
 PAYMENT_MS = 20
@@ -115,7 +113,7 @@ def sold_once(trace: Trace) -> Verdict:
     """Check that at most one order is confirmed."""
     name, owners = "the seat is sold once", final(trace, "shop", "confirmed")
     if len(owners) < 2:
-        return Verdict(name, "ok", _TEXT["seat-sold-once"])
+        return Verdict(name, "ok", "At most one order has the seat.")
     at = list(trace.select("log", "shop"))[-1].time
     return Verdict(name, "violated", f"The seat was sold to {' and '.join(owners)}.", at)
 
@@ -126,7 +124,7 @@ def only_the_owner_pays(trace: Trace) -> Verdict:
     for order in final(trace, "psp", "charged"):
         if order not in owners:
             return Verdict(name, "violated", f"{order} paid but has no seat.", trace.duration)
-    return Verdict(name, "ok", _TEXT["every-order-charged"])
+    return Verdict(name, "ok", "Every order that was charged has its seat.")
 
 
 def _sale(

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from typing import Any, ClassVar
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.dives.lab_messages import steps
 from dsviz.sim.faults import Fault
 from dsviz.sim.network import Network
@@ -18,8 +18,6 @@ from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
 from dsviz.views import Log, Status, Table, View
-
-_TEXT = feedback_text(__file__)
 
 _stop = Narration(__file__)
 SERVERS = ("pg1", "pg2", "pg3")
@@ -180,7 +178,7 @@ def no_duplicate_transfers(trace: Trace) -> Verdict:
             text = f"{msg.src} committed {msg.records[-1]} a second time."
             entries = ((msg.src, len(msg.records)),)
             return Verdict(name, "violated", text, time, entries=entries)
-    return Verdict(name, "ok", _TEXT["no-duplicate-transfer"])
+    return Verdict(name, "ok", "No transfer was committed twice.")
 
 
 def cluster(server: BaseServer, proxy: Proxy, faults: Sequence[Fault] = ()) -> Scenario:

@@ -9,7 +9,6 @@ from typing import Any
 from dsviz.check.delivery import Delivery, Item, operations
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.dives.replicated_database.nodes import MEMBERS, MONITORS, Member, Teller, Watch
 from dsviz.sim.faults import Crash, Cut, Fault, Pause, PowerLoss, Restart, Slow
 from dsviz.sim.network import Network
@@ -18,8 +17,6 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
 from dsviz.views import with_label
-
-_TEXT = feedback_text(__file__)
 
 TELLERS = ("t1", "t2")
 
@@ -54,7 +51,7 @@ def missed(trace: Trace) -> list[tuple[Operation, Operation]]:
 def acked_writes_stay(trace: Trace) -> Verdict:
     """Judge: what was acknowledged is there when the auditor asks, once."""
     if not audited(trace):
-        return Verdict("acked writes stay", "undecided", _TEXT["final-audit-not"])
+        return Verdict("acked writes stay", "undecided", "The final audit did not complete.")
     return _delivery(trace)
 
 
@@ -68,7 +65,7 @@ def _own_writes_are_seen(trace: Trace, since: float) -> Verdict:
     name = "own writes are seen"
     pairs = [(own, read) for own, read in missed(trace) if (read.return_ms or 0.0) >= since]
     if not pairs:
-        return Verdict(name, "ok", _TEXT["every-client-saw"])
+        return Verdict(name, "ok", "Every client saw its own writes.")
     own, read = pairs[0]
     text = f"{read.process} did not find {read.key} at {read.return_ms:,.0f} ms, although its "
     text += f"write was acknowledged at {own.return_ms:,.0f} ms."

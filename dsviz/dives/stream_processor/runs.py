@@ -10,7 +10,6 @@ from typing import Any
 
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.event_sourcing.checks import SENT
-from dsviz.content._wording import feedback_text
 from dsviz.dives.stream_processor.job import Job
 from dsviz.dives.stream_processor.nodes import (
     CARDS,
@@ -27,8 +26,6 @@ from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 EVERY = 20.0  # ms between two payments
 
@@ -92,7 +89,7 @@ def all_is_kept(trace: Trace) -> Verdict:
             events = tuple(read.seq for read in reads if read.time == times[0])
             tag = _TAGS[promise]
             return Verdict("results are right", "violated", said, times[0], events, tag=tag)
-    return Verdict("results are right", "ok", _TEXT["all-results-so"])
+    return Verdict("results are right", "ok", "All results so far are correct.")
 
 
 def job(

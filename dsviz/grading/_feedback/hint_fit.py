@@ -10,11 +10,12 @@ from __future__ import annotations
 import tomllib
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 from dsviz.content import _wording
 from dsviz.content._steps import folder_of
 from dsviz.grading._diagnosis.dependencies import owner
-from dsviz.grading.lab import Cause, Failure
+from dsviz.grading.lab import Cause, Failure, Lab
 
 #: By hint and by violated property, the methods that the wrong answers change.
 Evidence = dict[str, dict[str, list[str]]]
@@ -22,17 +23,21 @@ Evidence = dict[str, dict[str, list[str]]]
 KEY_LENGTH = 60
 
 
-def key_of(slug: str, hint: str) -> str:
+def key_of(lab: Lab, hint: str) -> str:
     """Return a hint's id, or else its beginning if the lab computes or borrows it."""
     start = hint[:KEY_LENGTH].rstrip()
-    ids = (id for id, text in hints_of(slug).items() if text[:KEY_LENGTH].rstrip() == start)
+    ids = (id for id, text in hints_of(lab).items() if text[:KEY_LENGTH].rstrip() == start)
     return next(ids, start)
 
 
-def hints_of(slug: str) -> dict[str, str]:
-    """Return the texts of a lab's ``feedback.toml``, by id."""
-    path = folder_of(slug) / "lab" / _wording.FEEDBACK
-    return _wording.read(path) if path.is_file() else {}
+def hints_of(lab: Lab) -> dict[str, str]:
+    """Return a lab's hints by id. The id of a rule's hint is "rule: " and the property's name."""
+    path = folder_of(lab.slug) / "lab" / _wording.FEEDBACK
+    texts: dict[str, Any] = _wording.read(path) if path.is_file() else {}
+    rules = {f"rule: {name}": rule.hint for name, rule in lab.rules.items() if rule.hint}
+    situations = texts.get("situations", {})
+    advice = {id: entry["advice"] for id, entry in situations.items() if "advice" in entry}
+    return rules | advice | texts.get("hints", {})
 
 
 def path_of(slug: str) -> Path:
@@ -52,7 +57,7 @@ def fits(hint: str, failure: Failure, cause: Cause | None) -> bool:
     evidence = _evidence(lab.slug) if lab._guide else None  # version 1 has other methods
     if evidence is None:
         return True
-    known = evidence.get(key_of(lab.slug, hint))
+    known = evidence.get(key_of(lab, hint))
     if cause is None and known is None:
         # In a graded check, a bug of any step can fail a situation that was written for another.
         return hint != failure.case.advice or bool(failure.check.step)

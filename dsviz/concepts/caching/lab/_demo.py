@@ -5,20 +5,19 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.concepts.caching.lab._cluster import busy_shop, reads, shop, write
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives, fault, in_flight
 from dsviz.sim.faults import Crash
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _writer_crashes(classes: Classes) -> Scenario:
     made = shop(classes, [*reads((10, 16)), *reads((120,)), write(60)], 150)
-    return replace(made, name=_TEXT["run-finished-cache"], faults=(Crash("app2", 75),))
+    return replace(made, name="The finished cache", faults=(Crash("app2", 75),))
 
 
 def _no_faults(classes: Classes) -> Scenario:

@@ -10,14 +10,11 @@ from dsviz.check.liveness import last_fault
 from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.caching.lab._cluster import PRICES, RESPONSE_MS, STALE_MS
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 REAL = "responses match the database"
 FRESH = "reads are fresh"
@@ -82,7 +79,7 @@ def responses_match_the_database(trace: Trace) -> Verdict:
         if commits.get((op.key, op.value), inf) > (op.return_ms or 0):
             said = f"the write of {op.value} was acknowledged at {op.return_ms:,.0f} ms"
             return broken(REAL, trace, f"{said}, before db had committed it", op)
-    return Verdict(REAL, "ok", _TEXT["ok-every-response-about"])
+    return Verdict(REAL, "ok", "Every response was about a committed value.")
 
 
 def reads_are_fresh(trace: Trace) -> Verdict:
@@ -93,7 +90,7 @@ def reads_are_fresh(trace: Trace) -> Verdict:
         if write and (write.return_ms or 0) < (read.call_ms or 0):
             said = f"the write of {value} was acknowledged at {write.return_ms:,.0f} ms"
             return broken(FRESH, trace, f"{_read(read)}, although {said}", write, read)
-    return Verdict(FRESH, "ok", _TEXT["ok-no-read-missed"])
+    return Verdict(FRESH, "ok", "No read missed an acknowledged write.")
 
 
 def no_entry_stays_stale(trace: Trace) -> Verdict:
@@ -103,7 +100,7 @@ def no_entry_stays_stale(trace: Trace) -> Verdict:
         if (read.call_ms or 0) >= max(at, calm) + STALE_MS:
             said = f"{_read(read)}, although db committed {value} at {at:,.0f} ms"
             return broken(CONVERGES, trace, f"{said} and the faults ended at {calm:,.0f} ms", read)
-    return Verdict(CONVERGES, "ok", _TEXT["ok-every-commit-became"])
+    return Verdict(CONVERGES, "ok", "Every commit became visible in time.")
 
 
 def one_query_for_each_refill(trace: Trace) -> Verdict:
@@ -116,7 +113,7 @@ def one_query_for_each_refill(trace: Trace) -> Verdict:
             said = f"the app servers sent {len(queries)} queries for {key} in a run without faults"
             said += f", and exceeded the limit of {limit} at {extra.time:,.0f} ms"
             return extra.violation(REFILLS, said)
-    return Verdict(REFILLS, "ok", _TEXT["ok-no-key-queried"])
+    return Verdict(REFILLS, "ok", "No key was queried more often than its writes require.")
 
 
 def no_stampede_after_a_fault(trace: Trace) -> Verdict:
@@ -128,7 +125,7 @@ def no_stampede_after_a_fault(trace: Trace) -> Verdict:
                 said = f"the app servers sent {BURST + 1} queries for {key} between "
                 said += f"{first.time:,.0f} and {last.time:,.0f} ms, although it was never written"
                 return last.violation(BURSTS, said)
-    return Verdict(BURSTS, "ok", _TEXT["ok-there-no-burst"])
+    return Verdict(BURSTS, "ok", "There was no burst of queries for an unchanged key.")
 
 
 def requests_complete(trace: Trace) -> Verdict:
@@ -150,7 +147,7 @@ def requests_complete(trace: Trace) -> Verdict:
         in_time = op.status == "ok" and (op.return_ms or 0) <= due
         if not in_time and due <= trace.duration and began > down_until.get(app, -1):
             return broken(RESPONDS, trace, f"{request} had no response by {due:,.0f} ms", op)
-    return Verdict(RESPONDS, "ok", _TEXT["ok-every-request-got"])
+    return Verdict(RESPONDS, "ok", "Every request got its response in time.")
 
 
 PROMISES = (
@@ -163,7 +160,7 @@ PROMISES = (
     requests_complete,
 )
 RULES = {
-    REAL: Rule(1, _TEXT["rule-1-responses-match-database"]),
+    REAL: Rule(1, "Which response from db or the cache does your reply depend on?"),
     FRESH: Rule(2),
     REFILLS: Rule(3),
     BURSTS: Rule(3),

@@ -45,123 +45,86 @@ def _scripted(name: str, advice: str, work: Iterable[Op], *faults: Fault) -> Sit
     )
 
 
-READS = _scripted(
-    _TEXT["run-each-key-read"],
-    _TEXT["reads"],
-    reads((10, 50, 90, 130), "tea tea jam jam"),
-)
-CHANGE = _scripted(
-    _TEXT["run-price-changes"],
-    _TEXT["change"],
-    [*reads((10, 100, 140)), write(50)],
-)
+READS = _scripted(*_TEXT.situation("reads"), reads((10, 50, 90, 130), "tea tea jam jam"))
+CHANGE = _scripted(*_TEXT.situation("change"), [*reads((10, 100, 140)), write(50)])
 SLOW_UPDATE = _scripted(
-    _TEXT["run-read-comes-just"],
-    _TEXT["slow-update"],
+    *_TEXT.situation("slow-update"),
     [*reads((10, 54, 90), apps=APP1), write(50)],
     Delay(20, "app2", "db", 50, 10),
 )
 SLOW_DELETE = _scripted(
-    _TEXT["run-delete-slow"],
-    _TEXT["slow-delete"],
+    *_TEXT.situation("slow-delete"),
     [*reads((10, 72, 130), apps=APP1), write(50)],
     Delay(25, "app2", "cache", 60, 15),
 )
 STALE_SET = _scripted(
-    _TEXT["run-reader-pauses-before"],
-    _TEXT["stale-set"],
+    *_TEXT.situation("stale-set"),
     [*reads((10, 130, 170), apps=APP1), write(35)],
     Pause("app1", 27, 60),
 )
 OLD_LEASE = _scripted(
-    _TEXT["run-old-set-arrives"],
-    _TEXT["old-lease"],
+    *_TEXT.situation("old-lease"),
     [*reads((10, 110, 145)), write(30)],
     Delay(90, "app1", "cache", 27, 5),
 )
 TWO_LEASES = _scripted(
-    _TEXT["run-one-app-server"],
-    _TEXT["two-leases"],
+    *_TEXT.situation("two-leases"),
     [*reads((10, 39, 70), apps=APP1), write(15)],
     Delay(20, "db", "app1", 25, 10),
 )
 LATE_READ = _scripted(
-    _TEXT["run-read-begins-while"],
-    _TEXT["late-read"],
+    *_TEXT.situation("late-read"),
     [*reads((10, 48), apps=APP1), write(15)],
     Delay(24, "db", "app1", 25, 10),
 )
-TWO_KEYS = _scripted(
-    _TEXT["run-two-keys-loaded"],
-    _TEXT["two-keys"],
-    reads((10, 12, 70, 72), "tea jam", APP1),
-)
-HOT = _scripted(
-    _TEXT["run-many-readers-miss"],
-    _TEXT["hot"],
-    reads((10, 14, 18, 22, 70)),
-)
+TWO_KEYS = _scripted(*_TEXT.situation("two-keys"), reads((10, 12, 70, 72), "tea jam", APP1))
+HOT = _scripted(*_TEXT.situation("hot"), reads((10, 14, 18, 22, 70)))
 HOT_CHANGE = _scripted(
-    _TEXT["run-hot-key-changes"],
-    _TEXT["hot-change"],
-    [*reads((*range(10, 110, 4), *range(120, 420, 30))), write(60)],
+    *_TEXT.situation("hot-change"), [*reads((*range(10, 110, 4), *range(120, 420, 30))), write(60)]
 )
 HOLDER_CRASHES = _scripted(
-    _TEXT["run-lease-holder-crashes"],
-    _TEXT["holder-crashes"],
+    *_TEXT.situation("holder-crashes"),
     [*reads((10,), apps=APP1), *reads((30,), apps=APP2)],
     Crash("app1", 20),
 )
 CROWD_WAITS = _scripted(
-    _TEXT["run-lease-holder-crashes-while"],
-    _TEXT["crowd-waits"],
+    *_TEXT.situation("crowd-waits"),
     [*reads((10,), apps=APP1), *reads(range(30, 54, 3), apps=APP2)],
     Crash("app1", 20),
 )
 LOST_DELETE = _scripted(
-    _TEXT["run-delete-lost"],
-    _TEXT["lost-delete"],
+    *_TEXT.situation("lost-delete"),
     [*reads((10, 120, 160, 250), apps=APP1), write(50)],
     Cut("app2", "cache", 60, 110),
 )
 LOST_CALLS = _scripted(
-    _TEXT["run-calls-every-kind"],
-    _TEXT["lost-calls"],
+    *_TEXT.situation("lost-calls"),
     [*reads((10, 30, 300), "tea jam"), write(35)],
     Cut("app1", "cache", 10, 60),
     Cut("app2", "db", 30, 60),
 )
 CACHE_DOWN = _scripted(
-    _TEXT["run-cache-down"],
-    _TEXT["cache-down"],
+    *_TEXT.situation("cache-down"),
     reads(range(30, 110, 10)),
     Crash("cache", 20),
     Restart("cache", 160),
 )
-DB_PAUSES = _scripted(
-    _TEXT["run-database-pauses"],
-    _TEXT["db-pauses"],
-    reads(range(10, 70, 10)),
-    Pause("db", 5, 320),
-)
+DB_PAUSES = _scripted(*_TEXT.situation("db-pauses"), reads(range(10, 70, 10)), Pause("db", 5, 320))
 CACHE_RESTARTS = _scripted(
-    _TEXT["run-cache-restarts-while"],
-    _TEXT["cache-restarts"],
+    *_TEXT.situation("cache-restarts"),
     [*reads((10, 110, 145)), write(50)],
     Delay(90, "app1", "cache", 27, 5),
     Crash("cache", 35),
     Restart("cache", 40),
 )
 COMES_BACK = _scripted(
-    _TEXT["run-cache-restarts-after"],
-    _TEXT["comes-back"],
+    *_TEXT.situation("comes-back"),
     [*reads((10, 110)), write(50)],
     Crash("cache", 80),
     Restart("cache", 90),
 )
 DUPLICATES = Situation(
-    _TEXT["run-messages-arrive-twice"],
-    _TEXT["duplicates"],
+    *_TEXT.situation("duplicates"),
     lambda at: [Duplicate(1.0, app, to, 0, at) for app in APPS for to in ("cache", "db")],
 )
 
@@ -179,41 +142,25 @@ def _after_the_commit(name: str, advice: str, calm: float, *faults: Fault) -> Si
 
 
 WRITER_CRASHES = _scripted(
-    _TEXT["run-writer-crashes-before"],
-    _TEXT["writer-crashes"],
-    [*reads((10, 280), apps=APP1), write(50)],
-    Crash("app2", 65),
+    *_TEXT.situation("writer-crashes"), [*reads((10, 280), apps=APP1), write(50)], Crash("app2", 65)
 )
 RELAY_FAULTS = (
+    _after_the_commit(*_TEXT.situation("relay-deletes-lost"), 220, Cut("relay", "cache", 60, 160)),
+    _after_the_commit(*_TEXT.situation("relay-polls-lost"), 220, Cut("relay", "db", 0, 220)),
     _after_the_commit(
-        "the relay's deletes are lost",
-        _TEXT["relay-deletes-lost"],
-        220,
-        Cut("relay", "cache", 60, 160),
-    ),
-    _after_the_commit(
-        "the relay's polls are lost",
-        _TEXT["relay-polls-lost"],
-        220,
-        Cut("relay", "db", 0, 220),
-    ),
-    _after_the_commit(
-        "the relay crashes with deletes outstanding",
-        _TEXT["relay-crashes-deletes-outstanding"],
+        *_TEXT.situation("relay-crashes"),
         190,
         Cut("relay", "cache", 60, 120),
         Crash("relay", 180),
         Restart("relay", 190),
     ),
     _scripted(
-        _TEXT["run-key-changes-again"],
-        _TEXT["key-changes-again-after-relay"],
+        *_TEXT.situation("key-changes-again"),
         [*reads((10, 170, 430), apps=APP1), write(30), write(200, 14)],
         Crash("app2", 215),
     ),
     _scripted(
-        _TEXT["run-outbox-rows-arrive"],
-        _TEXT["outbox-rows-arrive-out-order"],
+        *_TEXT.situation("outbox-rows-arrive-out-of-order"),
         [
             *reads((10, 25, 510, 525), "tea jam", APP1),
             write(50),

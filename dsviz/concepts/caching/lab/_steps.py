@@ -5,15 +5,18 @@ from __future__ import annotations
 from dsviz.concepts.caching.lab import _situations as runs
 from dsviz.concepts.caching.lab._cluster import reads, write
 from dsviz.concepts.caching.lab._situations import RUNS
+from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import step
 from dsviz.sim.faults import Delay
+
+_TEXT = feedback_text(__file__)
 
 WRITES = (runs.CHANGE, runs.SLOW_UPDATE, runs.SLOW_DELETE)
 LEASES = (runs.STALE_SET, runs.OLD_LEASE, runs.TWO_LEASES, runs.TWO_KEYS, runs.READS)
 RETRIES = (runs.LOST_DELETE, runs.LOST_CALLS, runs.CACHE_DOWN, runs.DB_PAUSES, runs.DUPLICATES)
 
 READ_IN_BETWEEN = runs._scripted(
-    "reads keep coming during a slow update",
+    _TEXT.name("read-in-between"),
     runs.SLOW_UPDATE.advice,
     [*reads((10, 54, 60, 110), apps=runs.APP1), write(50)],
     Delay(20, "app2", "db", 50, 20),

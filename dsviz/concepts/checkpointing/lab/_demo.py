@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.concepts.checkpointing.lab._cluster import LATER, PERIOD, cluster
 from dsviz.concepts.checkpointing.lab._steps import small_job
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import arrives, fault, holds, in_flight
@@ -14,14 +14,13 @@ from dsviz.sim.faults import PowerLoss, Restart
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _power_loss(classes: Classes) -> Scenario:
     faults = (PowerLoss("op", 200), Restart("op", 215))
     made = small_job(classes, 1, 0)
-    return replace(made, name=_TEXT["run-finished-operator"], duration=290, faults=faults)
+    return replace(made, name="The finished operator", duration=290, faults=faults)
 
 
 def _busy(classes: Classes) -> Scenario:

@@ -32,10 +32,4 @@ def passed_over(trace: Trace, verdict: Verdict) -> str | None:
     return None
 
 
-HINTS = (
-    Hint(
-        "passed over",
-        _TEXT["passed-over"],
-        passed_over,
-    ),
-)
+HINTS = (Hint("passed over", _TEXT.hint("passed-over"), passed_over),)

@@ -13,11 +13,8 @@ from dsviz.concepts.checkpointing.lab._cluster import (
     Entry,
     log,
 )
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.trace import Event, Trace
-
-_TEXT = feedback_text(__file__)
 
 LABELS = {
     "sums are exact": "sums are exact",
@@ -50,7 +47,7 @@ def sums_are_exact(trace: Trace, contents: Contents = log) -> Verdict:
                 said += f", but the records before it add up to {want.get(key, 0):,}"
                 said += f" (forwarded at {event.info:,.0f} ms)"
                 return _broken(name, event, said)
-    return _holds(name, _TEXT["each-barrier-carried"])
+    return _holds(name, "Each barrier carried the sums of exactly the records before it.")
 
 
 def offsets_match(trace: Trace, contents: Contents = log) -> Verdict:
@@ -63,7 +60,7 @@ def offsets_match(trace: Trace, contents: Contents = log) -> Verdict:
         if got not in (at, after):
             said = f"op reported checkpoint {n} with the offsets {got}, "
             return _broken(name, event, f"{said}but the entries after barrier {n} are at {after}")
-    return _holds(name, _TEXT["each-checkpoint-offsets"])
+    return _holds(name, "Each checkpoint had the offsets of its barrier.")
 
 
 def told_is_kept(trace: Trace, contents: Contents = log) -> Verdict:
@@ -82,7 +79,7 @@ def told_is_kept(trace: Trace, contents: Contents = log) -> Verdict:
                 said = f"barrier {n} (offset {offset} of {msg.dst}) was announced to {whom}, but "
                 said += f"at {event.info:,.0f} ms op reread that log from offset {msg.offset}"
                 return _broken(name, event, said)
-    return _holds(name, _TEXT["every-announced-checkpoint"])
+    return _holds(name, "Every announced checkpoint survived.")
 
 
 def goes_on(trace: Trace) -> Verdict:
@@ -114,7 +111,7 @@ def barriers_exist(trace: Trace) -> Verdict:
         if event.node in RECIPIENTS and event.data.n < 1:
             said = f"op announced barrier {event.data.n} to {event.node}, but barriers start at 1"
             return _broken(name, event, said)
-    return _holds(name, _TEXT["only-barriers-from"])
+    return _holds(name, "Only barriers from the logs were announced.")
 
 
 def offset_of(entries: tuple[Entry, ...], n: int) -> int:

@@ -19,20 +19,13 @@ _TEXT = feedback_text(__file__)
 
 RUNS = Setting(cluster, (no_errors, sums_are_exact, told_is_kept, goes_on), ("Operator",), spread=1)
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"])
-SLOW = Situation(
-    _TEXT["run-one-log-delayed"],
-    _TEXT["slow"],
-    lambda at: [Delay(120, "b", "op", at, 200)],
-)
+CALM = Situation(*_TEXT.situation("calm"))
+SLOW = Situation(*_TEXT.situation("slow"), lambda at: [Delay(120, "b", "op", at, 200)])
 OVERTAKEN = Situation(
-    _TEXT["run-other-log-falls"],
-    _TEXT["overtaken"],
-    lambda at: [Delay(260, "a", "op", at - 70, 280)],
+    *_TEXT.situation("overtaken"), lambda at: [Delay(260, "a", "op", at - 70, 280)]
 )
 CRASH = Situation(
-    _TEXT["run-operator-crashes"],
-    _TEXT["crash"],
+    *_TEXT.situation("crash"),
     lambda at, later: [Crash("op", at + later), Restart("op", at + later + 20)],
     after=(20, 50, 80, 108, 150, 250),  # 108 is in the middle of a checkpoint
 )
@@ -48,12 +41,7 @@ def dark(at: float, later: float) -> list[Fault]:
     return [*starts, PowerLoss("op", at + later, torn=True), Restart("op", at + later + 20)]
 
 
-POWER = Situation(
-    _TEXT["run-power-fails-while"],
-    _TEXT["power"],
-    dark,
-    after=tuple(range(92, 120)),
-)
+POWER = Situation(*_TEXT.situation("power"), dark, after=tuple(range(92, 120)))
 
 
 @dataclass(frozen=True)
@@ -75,7 +63,7 @@ def during_recovery(later: float) -> Attack:
     move = AfterAnnouncing((5,), power=True)
     adversary = Adversary(("op",), (move,), cases=2, depth=1, since=since, until=since + 50)
     return Attack(
-        adversary, (Situation(_TEXT["run-crash-during-checkpoint"], "", partial(crash, later)),)
+        adversary, (Situation(_TEXT.name("crash-during-checkpoint"), "", partial(crash, later)),)
     )
 
 

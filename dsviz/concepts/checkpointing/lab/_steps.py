@@ -74,57 +74,25 @@ def _with(name: str) -> dict[str, str]:
     return {"Operator": name}
 
 
-ONE_LOG = Situation(_TEXT["run-no-faults"], _TEXT["one-log"])
-TWO_LOGS = Situation(
-    _TEXT["run-b-barrier-arrives"],
-    _TEXT["two-logs"],
-)
-KEEPS_COMING = Situation(
-    _TEXT["run-records-keep-coming"],
-    _TEXT["keeps-coming"],
-)
+ONE_LOG = Situation(*_TEXT.situation("one-log"))
+TWO_LOGS = Situation(*_TEXT.situation("two-logs"))
+KEEPS_COMING = Situation(*_TEXT.situation("keeps-coming"))
 FAR_BEHIND = tuple(
     Situation(
         f"log {name} falls several barriers behind",
-        _TEXT["log-falls-several-barriers-behind"],
+        _TEXT.hint("buffered-barrier"),
         partial(lambda name, at: [Delay(200, name, "op", 70, 190)], name),
     )
     for name in LATER
 )
-REPORTED = Situation(
-    _TEXT["run-no-faults"],
-    _TEXT["reported"],
-)
-CRASHES = Situation(
-    _TEXT["run-operator-crashes"],
-    _TEXT["crashes"],
-    _crash,
-    after=(35, -40, 85, 135),
-)
+REPORTED = Situation(*_TEXT.situation("reported"))
+CRASHES = Situation(*_TEXT.situation("crashes"), _crash, after=(35, -40, 85, 135))
 POWER_FAILS = Situation(
-    _TEXT["run-power-fails"],
-    _TEXT["power-fails"],
-    _power_loss,
-    after=(35, 5, 15, 105, 115, 135),
+    *_TEXT.situation("power-fails"), _power_loss, after=(35, 5, 15, 105, 115, 135)
 )
-TORN = Situation(
-    _TEXT["run-power-fails-while"],
-    _TEXT["torn"],
-    dark,
-    after=tuple(range(105, 127)),
-)
-INTERRUPTED = Situation(
-    _TEXT["run-operator-crashes-before"],
-    _TEXT["interrupted"],
-    _crash,
-    after=(15, 5, 35, 115),
-)
-TWO_FAULTS = Situation(
-    _TEXT["run-operator-crashes-power"],
-    _TEXT["two-faults"],
-    _both,
-    after=(7, 15, 30),
-)
+TORN = Situation(*_TEXT.situation("torn"), dark, after=tuple(range(105, 127)))
+INTERRUPTED = Situation(*_TEXT.situation("interrupted"), _crash, after=(15, 5, 35, 115))
+TWO_FAULTS = Situation(*_TEXT.situation("two-faults"), _both, after=(7, 15, 30))
 
 CHECKS = (
     step("add", _setting(without="b coord"), _with("BasicOperator"), ONE_LOG),

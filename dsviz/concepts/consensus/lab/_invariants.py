@@ -11,10 +11,8 @@ from typing import Any
 
 from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 NEW_TERM = "a candidate starts a new term"
 TERM_ZERO = "a new server starts in term 0"
 ONE_VOTE = "one vote per term"
@@ -79,8 +77,8 @@ def starts_a_new_term(trace: Trace) -> Verdict:
                 continue
             return step.violates(NEW_TERM, f"asked for votes in term {step.field('term')}", but)
     if not any(step.sends("request_vote") for step in timeline(trace)):
-        return Verdict(NEW_TERM, "violated", _TEXT["failed-no-server-ever"], trace.duration)
-    return Verdict(NEW_TERM, "ok", _TEXT["ok-every-candidate-started"])
+        return Verdict(NEW_TERM, "violated", "no server ever asked for votes", trace.duration)
+    return Verdict(NEW_TERM, "ok", "Every candidate started a new term and voted for itself.")
 
 
 def starts_in_term_zero(trace: Trace) -> Verdict:
@@ -89,7 +87,7 @@ def starts_in_term_zero(trace: Trace) -> Verdict:
     if first is not None and first.field("term") != 1:
         did = f"started the first election in term {first.field('term')}"
         return first.violates(TERM_ZERO, did, "but a server with an empty disk starts in term 0")
-    return Verdict(TERM_ZERO, "ok", _TEXT["ok-first-election-term"])
+    return Verdict(TERM_ZERO, "ok", "The first election was for term 1.")
 
 
 def _grants(step: Step) -> bool:
@@ -111,7 +109,7 @@ def one_vote_per_term(trace: Trace) -> Verdict:
                 return step.violates(ONE_VOTE, did, but)
             if (first := votes.setdefault((step.node, term), candidate)) != candidate:
                 return step.violates(ONE_VOTE, did, f"but had voted for {first} in that term")
-    return Verdict(ONE_VOTE, "ok", _TEXT["ok-no-server-voted"])
+    return Verdict(ONE_VOTE, "ok", "No server voted twice in a term.")
 
 
 def votes_and_waits(trace: Trace) -> Verdict:
@@ -124,13 +122,13 @@ def votes_and_waits(trace: Trace) -> Verdict:
             terms[step.node], voted_at[step.node] = step.field("term"), step.time
             if step.event not in granted:
                 did = f"was asked by {step.data.src} for its vote in term {terms[step.node]}"
-                return step.violates(GRANTS, did, _TEXT["failed-free-vote-but"])
+                return step.violates(GRANTS, did, "and was free to vote, but did not grant it")
         elif step.sends("request_vote"):
             terms[step.node] = step.field("term")
             if (waited := step.time - voted_at.get(step.node, -50)) < 50:
                 but = f"only {waited:,.0f} ms after it voted, so its election timer was not reset"
                 return step.violates(GRANTS, "started an election", but)
-    return Verdict(GRANTS, "ok", _TEXT["ok-first-candidate-each"])
+    return Verdict(GRANTS, "ok", "The first candidate of each term got the vote.")
 
 
 def leads_with_a_majority(trace: Trace) -> Verdict:
@@ -141,8 +139,8 @@ def leads_with_a_majority(trace: Trace) -> Verdict:
             elected.add((step.node, step.field("term")))
         elif step.sends("append_entries") and (step.node, step.field("term")) not in elected:
             did = f"acted as the leader of term {step.field('term')}"
-            return step.violates(MAJORITY, did, _TEXT["failed-but-no-other"])
-    return Verdict(MAJORITY, "ok", _TEXT["ok-every-leader-votes"])
+            return step.violates(MAJORITY, did, "but had no other server's vote for that term")
+    return Verdict(MAJORITY, "ok", "Every leader had the votes of a majority.")
 
 
 def reports_the_last_entry(trace: Trace) -> Verdict:
@@ -156,7 +154,7 @@ def reports_the_last_entry(trace: Trace) -> Verdict:
             if index != last.get(step.data.re, index):
                 but = f"but the request ended at index {last[step.data.re]}"
                 return step.violates(LAST_ENTRY, f"replied with match_index={index}", but)
-    return Verdict(LAST_ENTRY, "ok", _TEXT["ok-every-success-named"])
+    return Verdict(LAST_ENTRY, "ok", "Every success named the last entry of its request.")
 
 
 def acknowledges_what_matches(trace: Trace) -> Verdict:
@@ -177,11 +175,11 @@ def acknowledges_what_matches(trace: Trace) -> Verdict:
             if its is None or held[msg.src].isdisjoint({(upto, its), (None, its)}):
                 why = f"it never received the entry of term {its} that the leader has there"
                 if its is None:
-                    why = _TEXT["failed-leader-told-nothing"]
+                    why = "that leader had told it nothing about this entry"
                 said = f"{msg.src} acknowledged entry {upto} to {msg.dst} in term {term} at "
                 said += f"{time:,.0f} ms, but {why}"
                 return Verdict(MATCHING, "violated", said, time, (cause,))
-    return Verdict(MATCHING, "ok", _TEXT["ok-every-follower-entries"])
+    return Verdict(MATCHING, "ok", "Every follower had the entries that it acknowledged.")
 
 
 def acknowledges_what_is_committed(trace: Trace) -> Verdict:
@@ -208,7 +206,7 @@ def acknowledges_what_is_committed(trace: Trace) -> Verdict:
                 said = f"{msg.src} acknowledged write {value} at {time:,.0f} ms, when no follower "
                 said += "had confirmed it, or a later entry, in that entry's own term"
                 return Verdict(COMMITTED, "violated", said, time, (cause,))
-    return Verdict(COMMITTED, "ok", _TEXT["ok-every-acknowledged-write"])
+    return Verdict(COMMITTED, "ok", "Every acknowledged write was committed.")
 
 
 def confirms_before_reading(trace: Trace) -> Verdict:
@@ -229,4 +227,4 @@ def confirms_before_reading(trace: Trace) -> Verdict:
             said = f"{peer} answered a read at {sent:,.0f} ms without any message that another "
             said += f"server sent after the read began, at {since:,.0f} ms"
             return Verdict(CONFIRMED, "violated", said, sent, (cause,))
-    return Verdict(CONFIRMED, "ok", _TEXT["ok-follower-confirmed-leader"])
+    return Verdict(CONFIRMED, "ok", "A follower confirmed the leader during every read.")

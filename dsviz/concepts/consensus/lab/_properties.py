@@ -7,14 +7,11 @@ from dsviz.check.timeline import field
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consensus.lab import _invariants as invariants
 from dsviz.concepts.consensus.lab._cluster import WITHIN
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule, promises
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Property
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Message, Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def one_leader(trace: Trace) -> Verdict:
@@ -27,19 +24,19 @@ def one_leader(trace: Trace) -> Verdict:
             said = f"{led[term]} and {leader} both acted as the leader of term {term}"
             said += f" by {event.time:,.0f} ms"
             return Verdict(name, "violated", said, event.time, (event.seq,), label=label)
-    return Verdict(name, "ok", _TEXT["ok-no-term-more"], label=label)
+    return Verdict(name, "ok", "No term had more than one leader.", label=label)
 
 
 def somebody_leads(trace: Trace) -> Verdict:
     """Check that the run ends with exactly one leader and no election in progress."""
     name, since = "somebody leads", trace.duration - 60
-    label = _TEXT["label-leader-elected"]
+    label = "a leader is elected"
     leaders = {
         event.data.src for event in trace.select("deliver", kind="append_entries", since=since)
     }
     stands = trace.select("deliver", kind="request_vote", since=since)
     if len(leaders) == 1 and not stands:
-        return Verdict(name, "ok", _TEXT["ok-cluster-settled-one"], label=label)
+        return Verdict(name, "ok", "The cluster settled on one leader.", label=label)
     calm = f"although there had been no faults since {last_fault(trace):,.0f} ms"
     if stands:
         said = f"{stands[0].data.src} was still requesting votes"
@@ -59,7 +56,7 @@ def reads_are_answered(trace: Trace) -> Verdict:
         asked = read.call_ms or 0.0
         if since <= asked <= trace.duration - 75:
             return broken(name, trace, f"the read sent at {asked:,.0f} ms was never answered", read)
-    return Verdict(name, "ok", _TEXT["ok-every-read-answered"])
+    return Verdict(name, "ok", "Every read was answered.")
 
 
 def reads_are_new(trace: Trace) -> Verdict:
@@ -73,7 +70,7 @@ def reads_are_new(trace: Trace) -> Verdict:
                 said = f"write {op.value} was acknowledged at {op.return_ms:,.0f} ms but is "
                 said += f"missing from the read that began at {asked:,.0f} ms"
                 return broken(name, trace, said, op, read, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-read-included"], label=label)
+    return Verdict(name, "ok", "Every read included all earlier acknowledged writes.", label=label)
 
 
 def _promises_something(msg: Message) -> bool:
@@ -111,8 +108,8 @@ RULES = {
     "one leader a term": Rule(1),
     invariants.GRANTS: Rule(2),
     "somebody leads": Rule(2),
-    "saved first": Rule(3, _TEXT["rule-3-saved-first"]),
-    invariants.LAST_ENTRY: Rule(4, _TEXT["rule-4-reply-names-last"]),
+    "saved first": Rule(3, "If the power fails just after this message, what is on the disk?"),
+    invariants.LAST_ENTRY: Rule(4, "Count from prev_log_index. How many entries follow it?"),
     "acked records survive": Rule(4),
     "what was read stays": Rule(4),
     "failed means absent": Rule(4),
@@ -120,17 +117,20 @@ RULES = {
     "every read is answered": Rule(5),
     invariants.MATCHING: Rule(
         6,
-        _TEXT["rule-6-follower-acknowledges-only"],
+        "An AppendEntries proves a match only up to its last entry, and only if it passes the "
+        "consistency check. That holds for a heartbeat too. What does your reply claim?",
     ),
-    "no record twice": Rule(7, _TEXT["rule-7-no-record-twice"]),
+    "no record twice": Rule(7, "Clients retry. Do you look for the value before you append it?"),
     invariants.COMMITTED: Rule(
         8,
-        _TEXT["rule-8-only-committed-writes"],
+        "Which index did the request wait for? Which replies did the leader count, from which "
+        "term were they, and from which term is the entry that they confirm?",
     ),
     "reads are new": Rule(9),
     invariants.CONFIRMED: Rule(
         9,
-        _TEXT["rule-9-read-waits-confirmation"],
+        "Does the read wait for something that is sent after it arrived? Could another leader "
+        "have been elected since that confirmation?",
     ),
     "no errors": Rule(10),
     "comes to rest": Rule(10),

@@ -16,7 +16,6 @@ from dsviz.concepts.consensus.lab._cluster import SERVERS, WITHIN, App
 from dsviz.concepts.consensus.lab._properties import ELECTED, SAFETY
 from dsviz.concepts.consensus.lab._situations import ERASED, FIGURE8, LOGS, REPAIRS, RUNS
 from dsviz.concepts.consensus.lab._steps import CONFLICT, DEPOSED, LONGER_BUT_OLDER, TWO_CANDIDATES
-from dsviz.content._wording import feedback_text
 from dsviz.grading._search import (
     FaultModel,
     Links,
@@ -36,8 +35,6 @@ from dsviz.sim.node import Node, Op
 from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 MODEL = FaultModel(
     (
@@ -149,7 +146,7 @@ def saves_what_it_confirms(trace: Trace) -> Verdict:
             index = step.field("match_index")
             if saved < known.get((step.node, index, terms.get((step.field("term"), index))), -inf):
                 return step.violates(name, f"confirmed entry {index}", "before it had saved it")
-    return Verdict(name, "ok", _TEXT["every-confirmed-entry"])
+    return Verdict(name, "ok", "Every confirmed entry was saved.")
 
 
 _SAFE = (*SAFETY, saves_what_it_confirms)

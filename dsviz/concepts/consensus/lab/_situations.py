@@ -34,41 +34,38 @@ def _sending(*script: Op) -> Setting:
     return replace(RUNS, cluster=partial(scripted, script))
 
 
-CALM = Situation(
-    _TEXT["run-no-faults"],
-    _TEXT["calm"],
+CALM = Situation(*_TEXT.situation("calm"))
+LEADER_PARTITIONED_FROM_FOLLOWERS = Situation(
+    *_TEXT.situation("leader-partitioned-from-followers"),
+    lambda at: [Partition(("s1",), ("s2", "s3"), at, 200)],
+)
+FOLLOWER_LOSES_POWER_AFTER_VOTING = Situation(
+    *_TEXT.situation("follower-loses-power-after-voting"),
+    lambda at, later: [
+        Partition(("s1",), ("s2",), 0, 150),
+        Cut("s1", "s3", later, 90),
+        PowerLoss("s3", 75),
+        Restart("s3", 76),
+    ],
+    after=(57, 61),
+)
+CANDIDATE_LOSES_POWER = Situation(
+    *_TEXT.situation("candidate-loses-power"),
+    lambda at: [Cut("s1", "s2", 0, 75), PowerLoss("s1", 74), Restart("s1", 75)],
+)
+LEADER_CRASHES_AND_RESTARTS = Situation(
+    *_TEXT.situation("leader-crashes-and-restarts"),
+    lambda at: [Crash("s1", at), Restart("s1", at + 150)],
 )
 ELECTIONS = (
     CALM,
+    LEADER_CRASHES_AND_RESTARTS,
+    LEADER_PARTITIONED_FROM_FOLLOWERS,
+    FOLLOWER_LOSES_POWER_AFTER_VOTING,
+    CANDIDATE_LOSES_POWER,
     Situation(
-        _TEXT["run-leader-crashes-restarts"],
-        _TEXT["leader-crashes-restarts"],
-        lambda at: [Crash("s1", at), Restart("s1", at + 150)],
-    ),
-    Situation(
-        _TEXT["run-leader-partitioned-from"],
-        _TEXT["leader-partitioned-from-followers"],
-        lambda at: [Partition(("s1",), ("s2", "s3"), at, 200)],
-    ),
-    Situation(
-        _TEXT["run-follower-loses-power"],
-        _TEXT["follower-loses-power-after-voting"],
-        lambda at, later: [
-            Partition(("s1",), ("s2",), 0, 150),
-            Cut("s1", "s3", later, 90),
-            PowerLoss("s3", 75),
-            Restart("s3", 76),
-        ],
-        after=(57, 61),
-    ),
-    Situation(
-        _TEXT["run-candidate-loses-power"],
-        _TEXT["candidate-loses-power-after-voting"],
-        lambda at: [Cut("s1", "s2", 0, 75), PowerLoss("s1", 74), Restart("s1", 75)],
-    ),
-    Situation(
-        _TEXT["run-vote-delayed"],
-        _TEXT["vote-delayed"],
+        _TEXT.name("vote-delayed"),
+        _TEXT.hint("vote-from-old-term"),
         lambda at: [
             Partition(("s1",), ("s2",), 0, 250),
             Delay(65, "s3", "s1", 40, 60),
@@ -78,52 +75,68 @@ ELECTIONS = (
         ],
     ),
 )
+DEPOSED_WITH_LONGER_LOG = Situation(
+    *_TEXT.situation("deposed-with-longer-log"),
+    lambda at: [Partition(("s1",), ("s2", "s3"), at, 90)],
+)
+OLD_LEADER_REJOINS = Situation(
+    *_TEXT.situation("old-leader-rejoins"),
+    lambda at: [Partition(("s1",), ("s2", "s3"), at, 200), Crash("s2", at + 260)],
+)
+STALE_CANDIDATE = Situation(
+    *_TEXT.situation("stale-candidate"), lambda at: [Cut("s1", "s3", at, 70), Crash("s1", at + 70)]
+)
+DISRUPTIVE_CANDIDATE = Situation(
+    *_TEXT.situation("disruptive-candidate"),
+    lambda at: [
+        Crash("s1", at),
+        Crash("s2", at + 200),
+        Restart("s1", at + 201),
+        Cut("s1", "s2", at + 200, 700),  # postpones the deadline, to allow for split votes
+    ],
+)
+LEADER_LOSES_ENTRIES = Situation(
+    *_TEXT.situation("leader-loses-entries"),
+    lambda at: [
+        Cut("s1", "s3", at + 25, 70),
+        Crash("s2", at + 95),
+        PowerLoss("s1", at + 95),
+        Restart("s1", at + 97),
+    ],
+)
+FOLLOWER_LOSES_ENTRIES = Situation(
+    *_TEXT.situation("follower-loses-entries"),
+    lambda at: [
+        Cut("s1", "s3", at, 100),
+        Crash("s1", at + 70),
+        PowerLoss("s2", at + 70),
+        Restart("s2", at + 72),
+    ],
+)
+LEADER_CHANGES_SEVERAL_TIMES = Situation(
+    *_TEXT.situation("leader-changes-several-times"),
+    lambda at: [
+        Partition(("s1",), ("s2", "s3"), at, 200),
+        Crash("s2", at + 190),
+        Restart("s2", at + 400),
+        Crash("s3", at + 460),
+    ],
+)
 LOGS = (
     CALM,
     Situation(
-        _TEXT["run-leader-crashes"],
-        _TEXT["leader-crashes"],
+        *_TEXT.situation("leader-crashes"),
         lambda at, later: [Crash("s1", at + later)],
         after=(0, 10, 20),
     ),
+    STALE_CANDIDATE,
+    OLD_LEADER_REJOINS,
+    LEADER_CHANGES_SEVERAL_TIMES,
+    DEPOSED_WITH_LONGER_LOG,
+    DISRUPTIVE_CANDIDATE,
     Situation(
-        _TEXT["run-follower-stale-log"],
-        _TEXT["follower-stale-log-starts-election"],
-        lambda at: [Cut("s1", "s3", at, 70), Crash("s1", at + 70)],
-    ),
-    Situation(
-        _TEXT["run-partitioned-leader-rejoins"],
-        _TEXT["partitioned-leader-rejoins-successor-crashes"],
-        lambda at: [Partition(("s1",), ("s2", "s3"), at, 200), Crash("s2", at + 260)],
-    ),
-    Situation(
-        _TEXT["run-leader-changes-several"],
-        _TEXT["leader-changes-several-times"],
-        lambda at: [
-            Partition(("s1",), ("s2", "s3"), at, 200),
-            Crash("s2", at + 190),
-            Restart("s2", at + 400),
-            Crash("s3", at + 460),
-        ],
-    ),
-    Situation(
-        _TEXT["run-deposed-leader-longer"],
-        _TEXT["deposed-leader-longer-log-receives"],
-        lambda at: [Partition(("s1",), ("s2", "s3"), at, 90)],
-    ),
-    Situation(
-        _TEXT["run-server-stale-log"],
-        _TEXT["server-stale-log-keeps-starting"],
-        lambda at: [
-            Crash("s1", at),
-            Crash("s2", at + 200),
-            Restart("s1", at + 201),
-            Cut("s1", "s2", at + 200, 700),  # postpones the deadline, to allow for split votes
-        ],
-    ),
-    Situation(
-        _TEXT["run-appendentries-delayed"],
-        _TEXT["appendentries-delayed"],
+        _TEXT.name("appendentries-delayed"),
+        _TEXT.hint("truncate-only-conflicts"),
         lambda at, later: [
             Cut("s1", "s3", at + later, 75),
             Delay(80, "s1", "s2", at + later, 30),
@@ -132,8 +145,7 @@ LOGS = (
         after=(0, 30),  # covers both an even and an odd index for the last entry
     ),
     Situation(
-        _TEXT["run-reply-appendentries-delayed"],
-        _TEXT["reply-appendentries-delayed"],
+        *_TEXT.situation("reply-to-appendentries-delayed"),
         lambda at: [
             Delay(60, "s2", "s1", at, 25),
             Cut("s1", "s2", at + 25, 75),
@@ -141,30 +153,11 @@ LOGS = (
             Crash("s1", at + 100),
         ],
     ),
-    Situation(
-        _TEXT["run-follower-loses-power-leader"],
-        _TEXT["follower-loses-power-leader-crashes"],
-        lambda at: [
-            Cut("s1", "s3", at, 100),
-            Crash("s1", at + 70),
-            PowerLoss("s2", at + 70),
-            Restart("s2", at + 72),
-        ],
-    ),
-    Situation(
-        _TEXT["run-leader-loses-power"],
-        _TEXT["leader-loses-power-follower-crashes"],
-        lambda at: [
-            Cut("s1", "s3", at + 25, 70),
-            Crash("s2", at + 95),
-            PowerLoss("s1", at + 95),
-            Restart("s1", at + 97),
-        ],
-    ),
+    FOLLOWER_LOSES_ENTRIES,
+    LEADER_LOSES_ENTRIES,
 )
 LATER_TERM = Situation(
-    _TEXT["run-follower-conflicting-entry"],
-    _TEXT["later-term"],
+    *_TEXT.situation("later-term"),
     lambda at: [
         Partition(("s1",), ("s2", "s3"), 100, 35),  # only s1 has x, from term 1
         Crash("s1", 130),
@@ -184,8 +177,7 @@ LATER_TERM = Situation(
     ),
 )
 MANY_REJECTIONS = Situation(
-    _TEXT["run-follower-empty-log"],
-    _TEXT["many-rejections"],
+    *_TEXT.situation("many-rejections"),
     lambda at: [
         Crash("s3", 70),
         Crash("s1", 110),
@@ -203,19 +195,16 @@ REPAIRS = (LATER_TERM, MANY_REJECTIONS)
 READS = (
     CALM,
     Situation(
-        _TEXT["run-partitioned-leader-receives"],
-        _TEXT["partitioned-leader-receives-read"],
+        *_TEXT.situation("partitioned-leader-receives-read"),
         lambda at: [Partition(("s1",), ("s2", "s3"), at, 400)],
     ),
     Situation(
-        _TEXT["run-followers-replies-slow"],
-        _TEXT["followers-replies-slow"],
+        *_TEXT.situation("followers-replies-slow"),
         lambda at: [Delay(15, follower, "s1", at, 150) for follower in SERVERS[1:]],
     ),
 )
 ERASED = Situation(
-    _TEXT["run-entry-from-earlier"],
-    _TEXT["erased"],
+    *_TEXT.situation("erased"),
     lambda at: [
         Partition(("s1",), ("s2", "s3"), at, 35),  # only s1 has x, from term 1
         Crash("s1", at + 30),
@@ -227,8 +216,7 @@ ERASED = Situation(
     ],
 )
 STALE = Situation(
-    _TEXT["run-reply-from-earlier"],
-    _TEXT["stale"],
+    *_TEXT.situation("stale"),
     lambda at: [
         *ERASED.faults(at),
         Delay(360, "s3", "s1", at + 262, 78),  # s3 confirms three entries, which s2 will overwrite
@@ -251,8 +239,7 @@ STALE_AFTER_BACKOFF = replace(
     setting=replace(FIGURE8, cluster=reelected_with_more_writes),
 )
 LEADS_AGAIN = Situation(
-    _TEXT["run-leader-reelected-after"],
-    _TEXT["leads-again"],
+    *_TEXT.situation("leads-again"),
     lambda at: [
         Partition(("s1",), ("s2", "s3"), at, 145),  # only s1 has x1 to x3
         Cut("s2", "s3", at + 103, 40),  # only s2 has y
@@ -292,9 +279,5 @@ READS_NEW = situations(RUNS, "reads are new", 1, *READS, label="linearizable rea
 COMMITS = situations(FIGURE8, "committed is committed", 1, *OVERWRITES, label="commit rule")
 GRADED = (ELECTS, KEEPS, READS_NEW, COMMITS)
 HIDDEN = hidden(
-    RUNS,
-    "mishaps of all kinds, hidden seeds",
-    3,
-    *GRADED,
-    label=_TEXT["label-random-faults-hidden"],
+    RUNS, "mishaps of all kinds, hidden seeds", 3, *GRADED, label="random faults (hidden)"
 )

@@ -6,14 +6,13 @@ from dataclasses import replace
 from functools import partial
 
 from dsviz.concepts.consensus.lab import _invariants as invariants
+from dsviz.concepts.consensus.lab import _situations as graded
 from dsviz.concepts.consensus.lab._cluster import EVERY, SERVERS, WITHIN, App, cluster
 from dsviz.concepts.consensus.lab._properties import ELECTED, JUDGED, REPLICATED, somebody_leads
 from dsviz.concepts.consensus.lab._situations import (
     CALM,
     CHOOSES,
-    ELECTIONS,
     FIGURE8,
-    LOGS,
     OVERWRITES,
     READS,
     REPAIRS,
@@ -59,11 +58,9 @@ def _few_writes(classes: Classes, seed: int, over: float) -> Scenario:
     return Scenario("three servers", nodes, times[-1] + WITHIN + 80, Network(2.0))
 
 
-def _named(*ids: str, setting: Setting | None = None) -> list[Situation]:
-    """Return the graded situations whose names have these ids."""
-    known = (*ELECTIONS, *LOGS)
-    found = (next(one for one in known if one.name == _TEXT[id]) for id in ids)
-    return [replace(one, setting=setting) for one in found]
+def _reused(*chosen: Situation, setting: Setting | None = None) -> list[Situation]:
+    """Return graded situations for a step, in its own cluster unless `setting` gives another."""
+    return [replace(one, setting=setting) for one in chosen]
 
 
 ASKING = Setting(_first_elections, (no_errors, invariants.starts_a_new_term), ("Raft",))
@@ -97,48 +94,34 @@ COMMITTING = replace(
 )
 
 TWO_CANDIDATES = Situation(
-    _TEXT["run-s1-s2-both"],
-    _TEXT["two-candidates"],
-    lambda at: [Partition(("s1",), ("s2",), 0, 120)],
+    *_TEXT.situation("two-candidates"), lambda at: [Partition(("s1",), ("s2",), 0, 120)]
 )
 LATE_REQUEST = Situation(
-    _TEXT["run-request-from-earlier"],
-    _TEXT["late-request"],
-    lambda at: [Delay(100, "s1", "s3", 40, 25)],
+    *_TEXT.situation("late-request"), lambda at: [Delay(100, "s1", "s3", 40, 25)]
 )
 LATE_VOTE = Situation(
-    _TEXT["run-vote-from-earlier"],
-    _TEXT["vote-delayed"],
+    _TEXT.name("late-vote"),
+    _TEXT.hint("vote-from-old-term"),
     lambda at: [Partition(("s1",), ("s2",), 0, 250), Delay(65, "s3", "s1", 40, 100)],
 )
-LEADER_DIES = Situation(
-    _TEXT["run-leader-crashes"],
-    _TEXT["leader-dies"],
-    lambda at: [Crash("s1", at)],
-)
+LEADER_DIES = Situation(*_TEXT.situation("leader-dies"), lambda at: [Crash("s1", at)])
 LOST_APPEND = Situation(
-    _TEXT["run-appendentries-lost"],
-    _TEXT["lost-append"],
+    *_TEXT.situation("lost-append"),
     lambda at: [Cut("s1", follower, at + 10, 35) for follower in SERVERS[1:]],
 )
 SLOW_REPLIES = Situation(
-    _TEXT["run-followers-replies-slow"],
-    _TEXT["slow-replies"],
+    *_TEXT.situation("slow-replies"),
     lambda at: [Delay(40, follower, "s1", at, 60) for follower in SERVERS[1:]],
 )
 BLACKOUT = Situation(
-    _TEXT["run-all-three-servers"],
-    _TEXT["blackout"],
+    *_TEXT.situation("blackout"),
     lambda at: [PowerLoss(SERVERS, 190), Restart("s2", 195), Restart("s3", 195)],
 )
 DEPOSED = Situation(
-    _TEXT["run-leader-partitioned-replaced"],
-    _TEXT["deposed"],
-    lambda at: [Partition(("s1",), ("s2", "s3"), 215, 120)],
+    *_TEXT.situation("deposed"), lambda at: [Partition(("s1",), ("s2", "s3"), 215, 120)]
 )
 CONFLICT = Situation(
-    _TEXT["run-old-leader-returns"],
-    _TEXT["conflict"],
+    *_TEXT.situation("conflict"),
     lambda at: [
         Partition(("s1",), ("s2", "s3"), at, 60),
         Crash("s1", at + 60),
@@ -150,19 +133,16 @@ CONFLICT = Situation(
     ],
 )
 MISSED_ENTRIES = Situation(
-    _TEXT["run-follower-missed-entries"],
-    _TEXT["missed-entries"],
+    *_TEXT.situation("missed-entries"),
     lambda at: [Crash("s3", at), Restart("s3", at + 70), Crash("s1", at + 70)],
 )
 FAR_BEHIND = Situation(
-    _TEXT["run-follower-many-entries"],
-    _TEXT["far-behind"],
+    *_TEXT.situation("far-behind"),
     lambda at: [Crash("s3", 60), Restart("s3", at + 1000), Crash("s1", at + 1000)],
     setting=BUSY,
 )
 LONGER_BUT_OLDER = Situation(
-    _TEXT["run-deposed-leader-longer-log"],
-    _TEXT["longer-but-older"],
+    *_TEXT.situation("longer-but-older"),
     lambda at: [
         Partition(("s1",), ("s2", "s3"), at, 200),
         Duplicate(1.0, "app", "s1", 165, 10),  # so s1 has two copies of w3, and never gets w4
@@ -171,25 +151,20 @@ LONGER_BUT_OLDER = Situation(
     ],
 )
 SHORTER_BUT_NEWER = Situation(
-    _TEXT["run-candidate-shorter-but"],
-    _TEXT["shorter-but-newer"],
+    *_TEXT.situation("shorter-but-newer"),
     lambda at: [Partition(("s1",), ("s2", "s3"), 100, 150), Crash("s2", 250)],
     setting=BUSY,
 )
 LATE_APPEND = Situation(
-    _TEXT["run-old-appendentries-arrives"],
-    _TEXT["appendentries-delayed"],
+    _TEXT.name("late-append"),
+    _TEXT.hint("truncate-only-conflicts"),
     lambda at: [*(Delay(45, "s1", one, 170, 10) for one in SERVERS[1:]), Crash("s1", 215)],
 )
 LOST_RESPONSES = Situation(
-    _TEXT["run-leader-responses-lost"],
-    _TEXT["lost-responses"],
-    lambda at: [Cut("s1", "app", at, 60)],
+    *_TEXT.situation("lost-responses"), lambda at: [Cut("s1", "app", at, 60)]
 )
 RETRY_ELSEWHERE = Situation(
-    _TEXT["run-retry-reaches-next"],
-    _TEXT["retry-elsewhere"],
-    lambda at: [Cut("s1", "app", at, 60), Crash("s1", at + 60)],
+    *_TEXT.situation("retry-elsewhere"), lambda at: [Cut("s1", "app", at, 60), Crash("s1", at + 60)]
 )
 
 CHECKS = (
@@ -202,14 +177,16 @@ CHECKS = (
         LEADER_DIES,
         TWO_CANDIDATES,
         LATE_VOTE,
-        *_named("run-leader-partitioned-from"),
+        *_reused(graded.LEADER_PARTITIONED_FROM_FOLLOWERS),
     ),
     step(
         "remember",
         replace(ELECTING, promises=(*ELECTING.promises, invariants.starts_in_term_zero)),
         {"Raft": "DurableElector"},
-        *_named(
-            "run-follower-loses-power", "run-candidate-loses-power", "run-leader-crashes-restarts"
+        *_reused(
+            graded.FOLLOWER_LOSES_POWER_AFTER_VOTING,
+            graded.CANDIDATE_LOSES_POWER,
+            graded.LEADER_CRASHES_AND_RESTARTS,
         ),
     ),
     step(
@@ -230,15 +207,15 @@ CHECKS = (
         FAR_BEHIND,
         LATE_APPEND,
         CONFLICT,
-        *_named("run-deposed-leader-longer"),
-        *_named("run-partitioned-leader-rejoins", setting=BUSY),
+        *_reused(graded.DEPOSED_WITH_LONGER_LOG),
+        *_reused(graded.OLD_LEADER_REJOINS, setting=BUSY),
         *REPAIRS,
     ),
     step(
         "restrict",
         WRITING,
         {"Raft": "CarefulVoter"},
-        *_named("run-follower-stale-log", "run-server-stale-log"),
+        *_reused(graded.STALE_CANDIDATE, graded.DISRUPTIVE_CANDIDATE),
         LONGER_BUT_OLDER,
         SHORTER_BUT_NEWER,
     ),
@@ -254,7 +231,7 @@ CHECKS = (
         RETRYING,
         {"Raft": "Deduplicator"},
         RETRY_ELSEWHERE,
-        *_named("run-leader-loses-power"),
+        *_reused(graded.LEADER_LOSES_ENTRIES),
     ),
     step("commit", COMMITTING, {"Raft": "CarefulLeader"}, *OVERWRITES),
     step("read", RUNS, {"Raft": "Raft"}, READS[1], READS[0], READS[2]),

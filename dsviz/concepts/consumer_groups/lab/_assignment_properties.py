@@ -9,14 +9,11 @@ from typing import Any
 
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.consumer_groups.lab._history import Book, acts, broken, count, ours
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
 
-_TEXT = feedback_text(__file__)
 
-
-@labeled(_TEXT["label-assignments-balanced-sticky"])
+@labeled("assignments are balanced and sticky")
 def dealt_well(trace: Trace) -> Verdict:
     """Judge: each answer of the learner's function is a balanced assignment with few moves."""
     name = "dealt well"
@@ -33,7 +30,7 @@ def dealt_well(trace: Trace) -> Verdict:
             )
             at = op.return_ms if op.return_ms is not None else trace.duration
             return Verdict(name, "violated", sentence, at, (), (op.id,))
-    return Verdict(name, "ok", _TEXT["ok-every-assignment-balanced"])
+    return Verdict(name, "ok", "Every assignment was balanced, and moved little.")
 
 
 def _wrong(op: Operation) -> str | None:
@@ -69,7 +66,7 @@ def _listed(words: Any) -> str:
 # In a group ------------------------------------------------------------------------------
 
 
-@labeled(_TEXT["label-shares-balanced-sticky"])
+@labeled("shares are balanced and sticky")
 def balanced(trace: Trace) -> Verdict:
     """Judge: in each generation every partition is given out, loads differ by one at most, and no
     more partitions move than have to."""
@@ -80,7 +77,7 @@ def judge_shares(trace: Trace, sticky: bool) -> Verdict:
     """Judge the shares of each generation, and with `sticky` also how many partitions move."""
     name = "balanced"
     if not ours(trace):
-        return Verdict(name, "ok", _TEXT["ok-this-run-uses"])
+        return Verdict(name, "ok", "This run uses a scripted coordinator.")
     book = whole(trace)
     generations = sorted(book.shares)
     for place, g in enumerate(generations):
@@ -107,7 +104,7 @@ def judge_shares(trace: Trace, sticky: bool) -> Verdict:
                 f"{at:,.0f} ms, and {moved[1]} suffice"
             )
             return broken(name, sentence, at)
-    return Verdict(name, "ok", _TEXT["ok-loads-balanced-few"])
+    return Verdict(name, "ok", "Loads were balanced, and few partitions moved.")
 
 
 def whole(trace: Trace) -> Book:

@@ -28,10 +28,8 @@ from dsviz.concepts.consumer_groups.lab._situations import (
     stalls,
     storm,
 )
-from dsviz.content._wording import feedback_text
 from dsviz.grading.lab import Case, Check, Classes
 
-_TEXT = feedback_text(__file__)
 GROUP = ("Coordinator", "Consumer")
 EVERYTHING = ("StickyAssignor", *GROUP)
 Seeds = Sequence[int]
@@ -80,7 +78,7 @@ GRADED = (
         WORKED_ON,
         _progress,
         GROUP,
-        label=_TEXT["label-every-partition-makes"],
+        label="every partition makes progress",
         fixed_seeds=True,
     ),
     Check("balanced, few moves", 1, (*DEALT, dealt_well), _at_first(dealt_cases), EVERYTHING),
@@ -98,7 +96,7 @@ GRADED = (
         _hidden,
         GROUP,
         visible=False,
-        label=_TEXT["label-random-faults-hidden"],
+        label="random faults, hidden seeds",
         repeats=(
             "one owner in each generation",
             "no stale commit",

@@ -10,18 +10,16 @@ from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.consumer_groups.lab._assignment_properties import one_change, whole
 from dsviz.concepts.consumer_groups.lab._cluster import BOUND, CALM, HOP
 from dsviz.concepts.consumer_groups.lab._history import Act, Book, acts, broken, count, ours
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import Loss
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 STATUS = ("ok", "stale_generation", "not_owner")
 
 
 # One owner ------------------------------------------------------------------------------------
 
 
-@labeled(_TEXT["label-one-owner"])
+@labeled("one owner in each generation")
 def one_owner(trace: Trace) -> Verdict:
     """Judge: in one generation a partition has one owner, and a new one begins when the old one
     has given it back, has left, or has been silent for a session."""
@@ -92,7 +90,7 @@ def _one_worker(trace: Trace) -> Verdict:
                 f"{first} and at {act.time:,.0f} ms {act.node} worked on p{p} in generation {g}"
             )
             return broken("one owner", sentence, act.time, act.seq)
-    return Verdict("one owner", "ok", _TEXT["ok-each-partition-one"])
+    return Verdict("one owner", "ok", "Each partition had one owner in each generation.")
 
 
 def _named(partitions: tuple[int, ...]) -> str:
@@ -132,13 +130,13 @@ class Offsets:
         return status
 
 
-@labeled(_TEXT["label-only-owner-commits"])
+@labeled("only the owner commits")
 def commits(trace: Trace) -> Verdict:
     """Judge: the owner's commits of the current generation are kept, and no others; the next owner
     begins where they end."""
     name = "commits"
     if not ours(trace):
-        return Verdict(name, "ok", _TEXT["ok-this-run-uses"])
+        return Verdict(name, "ok", "This run uses a scripted coordinator.")
     book, offsets = Book(), Offsets(trace)
     stops = [act.time for act in acts(trace) if act.node == "coord" and act.what == "crash"]
     for act in acts(trace):
@@ -154,7 +152,7 @@ def commits(trace: Trace) -> Verdict:
         if wrong is not None:
             return broken(name, wrong, act.time, act.seq)
         book.see(act)
-    return Verdict(name, "ok", _TEXT["ok-owners-commits-stored"])
+    return Verdict(name, "ok", "The owners' commits were stored, and stale ones were rejected.")
 
 
 def _wrong_answer(book: Book, act: Act, status: str | None, before: int) -> str | None:
@@ -237,12 +235,12 @@ def _heartbeats_after_crash(trace: Trace) -> Iterator[float]:
             yield act.time
 
 
-@labeled(_TEXT["label-no-partition-stays"])
+@labeled("no partition stays idle")
 def served(trace: Trace) -> Verdict:
     """Judge: soon after a change somebody who is well holds each partition."""
     name = "served"
     if not ours(trace):
-        return Verdict(name, "ok", _TEXT["ok-this-run-uses"])
+        return Verdict(name, "ok", "This run uses a scripted coordinator.")
     moments = disturbances(trace)
     bound = BOUND if trace.faults else CALM
     lossy = [(fault.at, fault.ends or inf) for fault in trace.faults if isinstance(fault, Loss)]
@@ -257,7 +255,7 @@ def served(trace: Trace) -> Verdict:
                 f"nothing happened to the group from {since:,.0f} to {until:,.0f} ms"
             )
             return broken(name, sentence, since + bound)
-    return Verdict(name, "ok", _TEXT["ok-every-partition-owner"])
+    return Verdict(name, "ok", "Every partition had an owner soon after each change.")
 
 
 def _gaps(trace: Trace) -> Iterator[tuple[float, float, int, str]]:
@@ -306,13 +304,13 @@ def _gaps(trace: Trace) -> Iterator[tuple[float, float, int, str]]:
 # Nobody is disturbed --------------------------------------------------------------------------
 
 
-@labeled(_TEXT["label-only-what-moves"])
+@labeled("only what moves is revoked")
 def asks_for_little(trace: Trace) -> Verdict:
     """Judge: nobody is asked to give back what it gets again, and no generation begins without a
     reason."""
     name = "asks for little"
     if not ours(trace):
-        return Verdict(name, "ok", _TEXT["ok-this-run-uses"])
+        return Verdict(name, "ok", "This run uses a scripted coordinator.")
     book = whole(trace)
     generations = sorted(book.shares)
     for act in acts(trace):
@@ -342,4 +340,4 @@ def _no_idle_generation(trace: Trace, book: Book) -> Verdict:
                 f"since {since:,.0f} ms"
             )
             return broken("asks for little", sentence, at)
-    return Verdict("asks for little", "ok", _TEXT["ok-only-partitions-move"])
+    return Verdict("asks for little", "ok", "Only partitions that had to move were revoked.")

@@ -29,23 +29,23 @@ def joins(classes: Classes, seed: int, number: int = 3) -> Case:
     members["c1"] = Partner(gives_back=400.0)
     members[f"c{number + 1}"] = Partner(starts=CHANGE + seed % 10 * 100)
     name = f"c{number + 1} joins {number} others"
-    return Case(name, coordinated(classes, name, members, CHANGE + 4500), seed, _TEXT["joins"])
+    return Case(name, coordinated(classes, name, members, CHANGE + 4500), seed, _TEXT.hint("joins"))
 
 
 def leaves(classes: Classes, seed: int) -> Case:
     """A member leaves in good order."""
     ops = [Op("go", "", to="c2", at=CHANGE + seed % 10 * 100)]
-    name = _TEXT["run-c2-leaves"]
+    name = _TEXT.name("leaves")
     scenario = coordinated(classes, name, partners(4), CHANGE + 4500, ops=ops)
-    return Case(name, scenario, seed, _TEXT["leaves"])
+    return Case(name, scenario, seed, _TEXT.advice("leaves"))
 
 
 def crash(classes: Classes, seed: int) -> Case:
     """A member dies."""
     at = CHANGE + seed % 10 * 100
-    name = _TEXT["run-c2-crashes"]
+    name = _TEXT.name("crash")
     scenario = coordinated(classes, name, partners(4), at + AFTER, Crash("c2", at=at))
-    return Case(name, scenario, seed, _TEXT["crash"])
+    return Case(name, scenario, seed, _TEXT.hint("session-timeout"))
 
 
 def _dies_after_joining(classes: Classes, seed: int) -> Case:
@@ -53,9 +53,9 @@ def _dies_after_joining(classes: Classes, seed: int) -> Case:
     members = partners(3)
     members["c4"] = Partner(starts=CHANGE)
     at = CHANGE + 100 + seed % 5 * 100
-    name = _TEXT["run-c4-crashes-before"]
+    name = _TEXT.name("dies-after-joining")
     scenario = coordinated(classes, name, members, at + AFTER, Crash("c4", at=at))
-    return Case(name, scenario, seed, _TEXT["dies-after-joining"])
+    return Case(name, scenario, seed, _TEXT.hint("session-start"))
 
 
 def zombie(classes: Classes, seed: int) -> Case:
@@ -63,8 +63,13 @@ def zombie(classes: Classes, seed: int) -> Case:
     at, still = CHANGE + seed % 10 * 50, 7000.0 + seed % 4 * 500
     faults = (Pause("c2", at=at, duration=still), Crash("c3", at=at + still + 1500))
     end = at + still + 1500 + AFTER
-    name = _TEXT["run-c2-freezes-longer"]
-    return Case(name, coordinated(classes, name, partners(4), end, *faults), seed, _TEXT["zombie"])
+    name = _TEXT.name("zombie")
+    return Case(
+        name,
+        coordinated(classes, name, partners(4), end, *faults),
+        seed,
+        _TEXT.hint("zombie-commit"),
+    )
 
 
 def dies_in_barrier(classes: Classes, seed: int) -> Case:
@@ -73,9 +78,9 @@ def dies_in_barrier(classes: Classes, seed: int) -> Case:
     members["c1"] = Partner(gives_back=600.0)
     members["c4"] = Partner(starts=CHANGE)
     at = CHANGE + 100 + seed % 5 * 100
-    name = _TEXT["run-c1-crashes-before"]
+    name = _TEXT.name("dies-in-barrier")
     scenario = coordinated(classes, name, members, at + AFTER, Crash("c1", at=at))
-    return Case(name, scenario, seed, _TEXT["dies-in-barrier"])
+    return Case(name, scenario, seed, _TEXT.advice("dies-in-barrier"))
 
 
 def changes_in_barrier(classes: Classes, seed: int) -> Case:
@@ -85,9 +90,9 @@ def changes_in_barrier(classes: Classes, seed: int) -> Case:
     members["c4"] = Partner(starts=CHANGE)
     members["c5"] = Partner(starts=CHANGE + 150 + seed % 3 * 50)
     ops = [Op("go", "", to="c2", at=CHANGE + 350 + seed % 4 * 50)]
-    name = _TEXT["run-c5-joins-c2"]
+    name = _TEXT.name("changes-in-barrier")
     scenario = coordinated(classes, name, members, CHANGE + 6000, ops=ops)
-    return Case(name, scenario, seed, _TEXT["changes-in-barrier"])
+    return Case(name, scenario, seed, _TEXT.hint("change-during-rebalance"))
 
 
 def unheard(classes: Classes, seed: int, src: str, dst: str) -> Case:
@@ -97,16 +102,16 @@ def unheard(classes: Classes, seed: int, src: str, dst: str) -> Case:
     cut = Cut(src, dst, at=CHANGE + 6, duration=1500.0 + seed % 5 * 100)
     name = f"messages from {src} to {dst} are lost"
     scenario = coordinated(classes, name, members, CHANGE + 1500 + AFTER, cut)
-    return Case(name, scenario, seed, _TEXT["unheard"])
+    return Case(name, scenario, seed, _TEXT.hint("unheard"))
 
 
 def late_commit(classes: Classes, seed: int) -> Case:
     """A commit is overtaken by the next one, and then its member dies."""
     late = Delay(2800.0 + seed % 5 * 100, "c2", "coord", at=CHANGE, duration=100.0)
     faults = (late, Crash("c2", at=CHANGE + 4000))
-    name = _TEXT["run-commit-c2-overtaken"]
+    name = _TEXT.name("late-commit")
     scenario = coordinated(classes, name, partners(4), CHANGE + 4000 + AFTER, *faults)
-    return Case(name, scenario, seed, _TEXT["late-commit"])
+    return Case(name, scenario, seed, _TEXT.advice("late-commit"))
 
 
 def commit_of_old_generation(classes: Classes, seed: int) -> Case:
@@ -114,17 +119,19 @@ def commit_of_old_generation(classes: Classes, seed: int) -> Case:
     members = partners(3)
     members["c4"] = Partner(starts=CHANGE + 200)
     late = Delay(500.0 + seed % 5 * 50, "c2", "coord", at=CHANGE, duration=100.0)
-    name = _TEXT["run-commit-c2-comes"]
+    name = _TEXT.name("commit-of-old-generation")
     scenario = coordinated(classes, name, members, CHANGE + AFTER, late)
-    return Case(name, scenario, seed, _TEXT["commit-of-old-generation"])
+    return Case(name, scenario, seed, _TEXT.advice("commit-of-old-generation"))
 
 
 def greedy(classes: Classes, seed: int) -> Case:
     """A member with a bug also commits what it has given back, in the current generation."""
     members = partners(3, greedy=True)
     members["c4"] = Partner(starts=CHANGE + seed % 10 * 50)
-    name = _TEXT["run-members-commit-partitions"]
-    return Case(name, coordinated(classes, name, members, CHANGE + 4500), seed, _TEXT["greedy"])
+    name = _TEXT.name("greedy")
+    return Case(
+        name, coordinated(classes, name, members, CHANGE + 4500), seed, _TEXT.advice("greedy")
+    )
 
 
 def late_confirmation(classes: Classes, seed: int) -> Case:
@@ -136,18 +143,18 @@ def late_confirmation(classes: Classes, seed: int) -> Case:
         Op("come", "", to="c2", at=7000.0),
     ]
     late = Delay(3700.0 + seed % 5 * 40, "c1", "coord", at=3300, duration=200.0)
-    name = _TEXT["run-c1-confirmation-arrives"]
+    name = _TEXT.name("late-confirmation")
     scenario = coordinated(classes, name, members, 8000 + AFTER, late, ops=ops)
-    return Case(name, scenario, seed, _TEXT["late-confirmation"])
+    return Case(name, scenario, seed, _TEXT.hint("confirmation-generation"))
 
 
 def comes_back(classes: Classes, seed: int) -> Case:
     """A member dies and is started again before anybody has noticed."""
     at = CHANGE + seed % 10 * 50
     faults = (Crash("c2", at=at), Restart("c2", at=at + 500 + seed % 4 * 200))
-    name = _TEXT["run-c2-restarted-within"]
+    name = _TEXT.name("comes-back")
     scenario = coordinated(classes, name, partners(3), at + 1000 + AFTER, *faults)
-    return Case(name, scenario, seed, _TEXT["comes-back"])
+    return Case(name, scenario, seed, _TEXT.advice("comes-back"))
 
 
 def power_in_barrier(classes: Classes, seed: int, step: int) -> Case:
@@ -156,18 +163,18 @@ def power_in_barrier(classes: Classes, seed: int, step: int) -> Case:
     members["c3"] = Partner(starts=CHANGE, commits=False)
     at = CHANGE + 14.0 + 12 * step + seed % 12
     faults = (PowerLoss("coord", at=at), Restart("coord", at=at + 400))
-    name = _TEXT["run-coordinator-loses-power"]
+    name = _TEXT.name("power-in-barrier")
     scenario = coordinated(classes, name, members, at + 400 + AFTER, *faults, sync_ms=SLOW_SYNC)
-    return Case(name, scenario, seed, _TEXT["power-in-barrier"])
+    return Case(name, scenario, seed, _TEXT.advice("power-in-barrier"))
 
 
 def power_at_commit(classes: Classes, seed: int, step: int) -> Case:
     """The coordinator loses power when members commit; disks are slow."""
     at = 5007.0 + 11 * step + seed % 7
     faults = (PowerLoss("coord", at=at), Restart("coord", at=at + 400))
-    name = _TEXT["run-coordinator-loses-power-as"]
+    name = _TEXT.name("power-at-commit")
     scenario = coordinated(classes, name, partners(3), at + 400 + AFTER, *faults, sync_ms=SLOW_SYNC)
-    return Case(name, scenario, seed, _TEXT["power-at-commit"])
+    return Case(name, scenario, seed, _TEXT.advice("power-at-commit"))
 
 
 def killed(classes: Classes, seed: int) -> Case:
@@ -179,6 +186,6 @@ def killed(classes: Classes, seed: int) -> Case:
         PowerLoss("coord", at=at + 3500),
         Restart("coord", at=at + 3800),
     )
-    name = _TEXT["run-coordinator-killed-later"]
+    name = _TEXT.name("killed")
     scenario = coordinated(classes, name, partners(3), at + 3800 + AFTER, *faults)
-    return Case(name, scenario, seed, _TEXT["killed"])
+    return Case(name, scenario, seed, _TEXT.hint("coordinator-recovery"))

@@ -7,10 +7,8 @@ from typing import Any
 from dsviz.check.timeline import Step, with_last_save
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consumer_groups.lab._history import ours
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 SAVED = "state is saved before it is announced"
 
 
@@ -30,7 +28,7 @@ def saves_before_announcing(trace: Trace) -> Verdict:
             generation = step.data.generation
             if saved < changed:
                 did = f"announced generation {generation}"
-                return step.violates(SAVED, did, _TEXT["failed-before-generation-disk"])
+                return step.violates(SAVED, did, "before that generation was on its disk")
             changed = step.time
         elif step.sends("committed") and step.data.status == "ok" and step.data.re in commits:
             commit = commits[step.data.re].data
@@ -39,5 +37,5 @@ def saves_before_announcing(trace: Trace) -> Verdict:
                 kept[partition] = offset
                 if saved < arrived[partition, offset]:
                     did = f"acknowledged offset {offset} of p{partition}"
-                    return step.violates(SAVED, did, _TEXT["failed-before-offset-disk"])
-    return Verdict(SAVED, "ok", _TEXT["ok-every-generation-offset"])
+                    return step.violates(SAVED, did, "before that offset was on its disk")
+    return Verdict(SAVED, "ok", "Every generation and offset was saved first.")

@@ -27,8 +27,10 @@ def keeps(classes: Classes, seed: int) -> Case:
         (asked, "revoke", {"generation": 1, "partitions": (2,)}),
         (asked + 2500, "assign", {"generation": 2, "offsets": _offsets(p0=2, p1=2)}),
     )
-    name = _TEXT["run-member-keeps-two"]
-    return Case(name, scripted(classes, name, asked + 5000, plan), seed, _TEXT["keeps"])
+    name = _TEXT.name("keeps")
+    return Case(
+        name, scripted(classes, name, asked + 5000, plan), seed, _TEXT.hint("partial-revocation")
+    )
 
 
 def busy(classes: Classes, seed: int) -> Case:
@@ -39,9 +41,9 @@ def busy(classes: Classes, seed: int) -> Case:
         (asked, "revoke", {"generation": 1, "partitions": (1, 2)}),
         (asked + 1100, "assign", {"generation": 2, "offsets": _offsets(p0=1)}),
     )
-    name = _TEXT["run-busy-member-asked"]
+    name = _TEXT.name("busy")
     scenario = scripted(classes, name, 6000.0, plan, backlog=12, every=400.0)
-    return Case(name, scenario, seed, _TEXT["busy"])
+    return Case(name, scenario, seed, _TEXT.advice("busy"))
 
 
 def asked_soon(classes: Classes, seed: int) -> Case:
@@ -52,8 +54,10 @@ def asked_soon(classes: Classes, seed: int) -> Case:
         (asked, "revoke", {"generation": 1, "partitions": (1, 2)}),
         (asked + 1100, "assign", {"generation": 2, "offsets": _offsets(p0=1)}),
     )
-    name = _TEXT["run-partition-revoked-before"]
-    return Case(name, scripted(classes, name, 5000.0, plan, backlog=4), seed, _TEXT["asked-soon"])
+    name = _TEXT.name("asked-soon")
+    return Case(
+        name, scripted(classes, name, 5000.0, plan, backlog=4), seed, _TEXT.hint("revoked-buffer")
+    )
 
 
 def overtaken(classes: Classes, seed: int) -> Case:
@@ -66,8 +70,8 @@ def overtaken(classes: Classes, seed: int) -> Case:
         (at + 1700, "revoke", {"generation": 2, "partitions": (1,)}),
         (at + 2500, "assign", {"generation": 3, "offsets": _offsets(p0=0)}),
     )
-    name = _TEXT["run-request-overtakes-assignment"]
-    return Case(name, scripted(classes, name, at + 5000, plan), seed, _TEXT["overtaken"])
+    name = _TEXT.name("overtaken")
+    return Case(name, scripted(classes, name, at + 5000, plan), seed, _TEXT.advice("overtaken"))
 
 
 def refused(classes: Classes, seed: int) -> Case:
@@ -80,8 +84,8 @@ def refused(classes: Classes, seed: int) -> Case:
         (20.0, "assign", {"generation": 1, "offsets": _offsets(p0=0, p1=0)}),
         (begins, "assign", {"generation": 2, "offsets": _offsets(p0=2, p1=2)}),
     )
-    name = _TEXT["run-commits-cross-assignment"]
-    return Case(name, scripted(classes, name, 7000.0, plan), seed, _TEXT["refused"])
+    name = _TEXT.name("refused")
+    return Case(name, scripted(classes, name, 7000.0, plan), seed, _TEXT.advice("refused"))
 
 
 def records_too_late(classes: Classes, seed: int) -> Case:
@@ -94,18 +98,20 @@ def records_too_late(classes: Classes, seed: int) -> Case:
         (asked + 1500, "revoke", {"generation": 2, "partitions": (0,)}),
         (asked + 1600, "assign", {"generation": 3, "offsets": _offsets(p1=9)}),
     )
-    name = _TEXT["run-records-arrive-after"]
+    name = _TEXT.name("records-too-late")
     late = Delay(330.0, "b", "c1")
     scenario = scripted(classes, name, asked + 4500, plan, late, every=300.0)
-    return Case(name, scenario, seed, _TEXT["records-too-late"])
+    return Case(name, scenario, seed, _TEXT.advice("records-too-late"))
 
 
 def records_overtaken(classes: Classes, seed: int) -> Case:
     """The broker's first answer arrives after the member has fetched and done the same records."""
     plan = ((20.0, "assign", {"generation": 1, "offsets": _offsets(p0=0, p1=0)}),)
-    name = _TEXT["run-old-fetch-response"]
+    name = _TEXT.name("records-overtaken")
     late = Delay(1400.0 + seed % 4 * 20, "b", "c1", at=500, duration=100.0)
-    return Case(name, scripted(classes, name, 4000.0, plan, late), seed, _TEXT["records-overtaken"])
+    return Case(
+        name, scripted(classes, name, 4000.0, plan, late), seed, _TEXT.advice("records-overtaken")
+    )
 
 
 def outside(classes: Classes, seed: int) -> Case:
@@ -116,8 +122,10 @@ def outside(classes: Classes, seed: int) -> Case:
         (at, "unknown", {}),
         (at + 2000, "assign", {"generation": 3, "offsets": _offsets(p1=1, p3=0)}),
     )
-    name = _TEXT["run-member-learns-removed"]
-    return Case(name, scripted(classes, name, at + 5000, plan, backlog=10), seed, _TEXT["outside"])
+    name = _TEXT.name("outside")
+    return Case(
+        name, scripted(classes, name, at + 5000, plan, backlog=10), seed, _TEXT.hint("rejoin-empty")
+    )
 
 
 def old_messages(classes: Classes, seed: int) -> Case:
@@ -131,8 +139,8 @@ def old_messages(classes: Classes, seed: int) -> Case:
         (at + 2200, "revoke", {"generation": 1, "partitions": (0,)}),
         (at + 2900, "assign", {"generation": 2, "offsets": _offsets(p0=3)}),
     )
-    name = _TEXT["run-messages-older-generation"]
-    return Case(name, scripted(classes, name, at + 6000, plan), seed, _TEXT["old-messages"])
+    name = _TEXT.name("old-messages")
+    return Case(name, scripted(classes, name, at + 6000, plan), seed, _TEXT.advice("old-messages"))
 
 
 def same_again(classes: Classes, seed: int) -> Case:
@@ -146,5 +154,7 @@ def same_again(classes: Classes, seed: int) -> Case:
         (at + 1000, "revoke", {"generation": 1, "partitions": (1,)}),
         (at + 1500, "assign", {"generation": 2, "offsets": _offsets(p0=3)}),
     )
-    name = _TEXT["run-assignment-comes-twice"]
-    return Case(name, scripted(classes, name, at + 4000, plan), seed, _TEXT["same-again"])
+    name = _TEXT.name("same-again")
+    return Case(
+        name, scripted(classes, name, at + 4000, plan), seed, _TEXT.hint("duplicate-assignment")
+    )

@@ -16,12 +16,9 @@ from dsviz.concepts.consumer_groups.lab._coordinator_properties import (
 )
 from dsviz.concepts.consumer_groups.lab._history import Act, acts, broken, count
 from dsviz.concepts.consumer_groups.lab._invariants import SAVED, saves_before_announcing
-from dsviz.content._wording import feedback_text
 from dsviz.grading.lab import Rule
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 #: What a message must have, by its kind.
 FIELDS: dict[str, dict[str, Any]] = {
@@ -36,7 +33,7 @@ FIELDS: dict[str, dict[str, Any]] = {
 STILL = 2000.0  # ms that a partition may stand still while there are records
 
 
-@labeled(_TEXT["label-messages-their-fields"])
+@labeled("messages have their fields")
 def well_formed(trace: Trace) -> Verdict:
     """Judge: each message has the fields of its kind."""
     name = "well formed"
@@ -57,14 +54,14 @@ def well_formed(trace: Trace) -> Verdict:
                     f"{act.time:,.0f} ms has {what} {field!r}"
                 )
                 return broken(name, sentence, act.time, act.seq)
-    return Verdict(name, "ok", _TEXT["ok-each-message-fields"])
+    return Verdict(name, "ok", "Each message has its fields.")
 
 
 def _numbers(found: Any) -> list[Any]:
     return [*found, *found.values()] if isinstance(found, dict) else list(found)
 
 
-@labeled(_TEXT["label-member-processes-only"])
+@labeled("a member processes only what it owns")
 def own_partitions(trace: Trace) -> Verdict:
     """Judge: a member works on what it holds in the newest generation it has heard of, begins where
     it is told to, goes on from there, and commits what it has worked on."""
@@ -125,10 +122,10 @@ def own_partitions(trace: Trace) -> Verdict:
                     f"not processed record {mine[p]}"
                 )
                 return broken(name, sentence, act.time, act.seq)
-    return Verdict(name, "ok", _TEXT["ok-members-processed-only"])
+    return Verdict(name, "ok", "Members processed only their own partitions.")
 
 
-@labeled(_TEXT["label-member-hands-over"])
+@labeled("a member hands over cleanly")
 def hands_over(trace: Trace) -> Verdict:
     """Judge: who gives a partition back has committed all that it did, and confirms when asked."""
     name = "hands over"
@@ -167,7 +164,7 @@ def hands_over(trace: Trace) -> Verdict:
         if not back and not gone and late < trace.duration:
             sentence = f"{member} was asked to revoke p{p} at {at:,.0f} ms, and did not confirm it"
             return broken(name, sentence, late)
-    return Verdict(name, "ok", _TEXT["ok-members-committed-before"])
+    return Verdict(name, "ok", "Members committed before they confirmed a revocation.")
 
 
 def _excuses(act: Act) -> bool:
@@ -177,13 +174,13 @@ def _excuses(act: Act) -> bool:
     return act.what in ("crash", "pause")
 
 
-@labeled(_TEXT["label-processing-continues"])
+@labeled("processing continues")
 def goes_on(trace: Trace) -> Verdict:
     """Judge: while nobody fails, a member that keeps a partition works on without a pause, and no
     record is worked on twice (unless somebody was thrown out)."""
     name = "goes on"
     if "b" not in trace.nodes or trace.faults:
-        return Verdict(name, "ok", _TEXT["ok-there-faults"])
+        return Verdict(name, "ok", "There were faults.")
     evicted = any(act.what == "got" and act.msg.kind == "unknown" for act in acts(trace))
     twice = None if evicted else _twice(trace)
     if twice is not None:
@@ -208,7 +205,7 @@ def goes_on(trace: Trace) -> Verdict:
     for (member, p), since in began.items():
         if trace.duration - since > STILL:
             return broken(name, _stood(member, p, since, trace.duration), since + STILL)
-    return Verdict(name, "ok", _TEXT["ok-members-kept-processing"])
+    return Verdict(name, "ok", "Members kept processing the partitions that they kept.")
 
 
 def _stood(member: str, p: int, since: float, until: float) -> str:
@@ -234,19 +231,19 @@ def _twice(trace: Trace) -> Verdict | None:
     return None
 
 
-@labeled(_TEXT["label-no-record-skipped"])
+@labeled("no record is skipped")
 def nothing_lost(trace: Trace) -> Verdict:
     """Judge: each record is worked on, soon after the last fault."""
     name = "nothing lost"
     if "b" not in trace.nodes or trace.name.startswith(SCRIPT):
-        return Verdict(name, "ok", _TEXT["ok-no-records-judged"])
+        return Verdict(name, "ok", "No records were judged.")
     done: dict[int, set[int]] = {p: set() for p in range(count(trace))}
     for act in acts(trace):
         if act.what == "sent" and act.msg.kind == "effect" and act.msg.partition in done:
             done[act.msg.partition].add(act.msg.offset)
     moments = [fault.ends or fault.at for fault in trace.faults]
     if trace.duration - max(moments, default=0.0) < BOUND:
-        return Verdict(name, "ok", _TEXT["ok-run-ended-too"])
+        return Verdict(name, "ok", "The run ended too soon to tell.")
     for p, offsets in done.items():
         missing = next(n for n in range(len(offsets) + 1) if n not in offsets)
         if offsets and missing < max(offsets):
@@ -255,7 +252,7 @@ def nothing_lost(trace: Trace) -> Verdict:
                 "later ones had"
             )
             return broken(name, sentence, trace.duration)
-    return Verdict(name, "ok", _TEXT["ok-no-record-skipped"])
+    return Verdict(name, "ok", "No record was skipped.")
 
 
 ALONE = (no_errors, dealt_well)
@@ -276,17 +273,38 @@ ALL = (
 
 RULES = {
     "own partitions": Rule(1),
-    "hands over": Rule(2, _TEXT["rule-2-hands-over"]),
+    "hands over": Rule(
+        2,
+        "The next owner starts at the committed offset. Does every revoke request get a "
+        "confirmation, and what has been committed by then?",
+    ),
     "goes on": Rule(3),
-    "nothing lost": Rule(3, _TEXT["rule-3-nothing-lost"]),
-    "balanced": Rule(4, _TEXT["rule-4-balanced-sticky"]),
-    "dealt well": Rule(4, _TEXT["rule-4-balanced-sticky"]),
+    "nothing lost": Rule(
+        3,
+        "A member started after a record that had not been processed. Where did that offset come "
+        "from?",
+    ),
+    "balanced": Rule(
+        4,
+        "Does every partition have one owner, with shares that differ by at most one? Which "
+        "members should get the larger shares, so that the fewest partitions move?",
+    ),
+    "dealt well": Rule(
+        4,
+        "Does every partition have one owner, with shares that differ by at most one? Which "
+        "members should get the larger shares, so that the fewest partitions move?",
+    ),
     "served": Rule(5),
     "one owner": Rule(6),
-    "asks for little": Rule(7, _TEXT["rule-7-asks-for-little"], cost=True),
+    "asks for little": Rule(
+        7,
+        "Revoke only the partitions that have to move, so that the others keep being processed. "
+        "Rebalance only when the membership changes.",
+        cost=True,
+    ),
     "commits": Rule(8),
-    SAVED: Rule(9, _TEXT["rule-9-state-saved-before"]),
-    "well formed": Rule(10, _TEXT["rule-10-well-formed"]),
+    SAVED: Rule(9, "If the power fails just after this message, what is on the disk?"),
+    "well formed": Rule(10, "Compare it with the fields that the lab lists for this message."),
     "no errors": Rule(10),
     "comes to rest": Rule(10),
 }

@@ -15,12 +15,10 @@ from dsviz.concepts.consumer_groups.lab._coordinator_properties import (
 from dsviz.concepts.consumer_groups.lab._history import Book, acts, broken, count, ours, told
 from dsviz.concepts.consumer_groups.lab._invariants import SAVED, saves_before_announcing
 from dsviz.concepts.consumer_groups.lab._properties import FORM, hands_over, own_partitions
-from dsviz.content._wording import feedback_text
 from dsviz.grading._search.model import end_of
 from dsviz.grading.lab import Property
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 ANSWER = 500.0  # rule 8's deadline for an "ok", in ms
 
 
@@ -30,7 +28,7 @@ def _unless(excuse: Callable[[Trace, float], bool], judge: Property) -> Property
     def judged(trace: Trace) -> Verdict:
         verdict = judge(trace)
         if verdict.status == "violated" and excuse(trace, verdict.at or trace.duration):
-            return Verdict(verdict.check, "undecided", _TEXT["failed-faults-left-this"])
+            return Verdict(verdict.check, "undecided", "The faults left this open.")
         return verdict
 
     return judged
@@ -133,12 +131,12 @@ def _holdings(trace: Trace) -> dict[str, tuple[int, set[int]]]:
     return {member: holds[member] for member in sorted(running)}
 
 
-@labeled(_TEXT["label-no-partition-stays"])
+@labeled("no partition stays idle")
 def settles(trace: Trace) -> Verdict:
     """Check that the running members end up sharing all partitions, in the newest generation."""
     quiet, end = _quiet_since(trace), trace.duration
     if not ours(trace) or end - quiet <= BOUND or not (holds := _holdings(trace)):
-        return Verdict("served", "ok", _TEXT["ok-no-deadline-passed"])
+        return Verdict("served", "ok", "No deadline passed while a member was running.")
     when = f"at {end:,.0f} ms, although nothing had happened to the group since {quiet:,.0f} ms"
     newest = max((act.msg.generation for act in told(trace, "assign")), default=0)
     owned = {p for generation, mine in holds.values() if generation == newest for p in mine}
@@ -148,10 +146,10 @@ def settles(trace: Trace) -> Verdict:
     (least, poor), (most, rich) = loads[0], loads[-1]
     if most - least > 1:
         return broken("balanced", f"{rich} had {most} partitions and {poor} {least} {when}", end)
-    return Verdict("served", "ok", _TEXT["ok-group-settled-after"])
+    return Verdict("served", "ok", "The group settled after the last fault.")
 
 
-@labeled(_TEXT["label-processing-continues"])
+@labeled("processing continues")
 def resumes(trace: Trace) -> Verdict:
     """Check that members process the partitions that they have kept since the last fault."""
     since = trace.duration - BOUND
@@ -169,10 +167,10 @@ def resumes(trace: Trace) -> Verdict:
                     f"{trace.duration:,.0f} ms, although records were waiting"
                 )
                 return broken("goes on", sentence, trace.duration)
-    return Verdict("goes on", "ok", _TEXT["ok-members-resumed-processing"])
+    return Verdict("goes on", "ok", "Members resumed processing after the last fault.")
 
 
-@labeled(_TEXT["label-shares-balanced"])
+@labeled("shares are balanced")
 def even_shares(trace: Trace) -> Verdict:
     """Check the shares but not the moves, because a timeout can be a change that nobody sees."""
     return judge_shares(trace, sticky=False)
@@ -198,7 +196,7 @@ def _saves(trace: Trace) -> Iterator[tuple[float, float]]:
             del pending[:data]
 
 
-@labeled(_TEXT["label-acknowledgment-prompt-durable"])
+@labeled("an acknowledgment is prompt and durable")
 def acknowledges(trace: Trace) -> Verdict:
     """Check that each "ok" is in time, and follows a synced write that can hold its offset."""
     saves = list(_saves(trace))
@@ -224,7 +222,7 @@ def acknowledges(trace: Trace) -> Verdict:
             if act.time - commit.time > ANSWER + SLOW_SYNC * (len(syncs) + 1):
                 sentence = f"{did}, although the commit had arrived at {commit.time:,.0f} ms"
                 return broken("commits", sentence, act.time, act.seq)
-    return Verdict(SAVED, "ok", _TEXT["ok-every-offset-saved"])
+    return Verdict(SAVED, "ok", "Every offset was saved first, and acknowledged in time.")
 
 
 OF_MEMBER = (*FORM, own_partitions, _unless(_lost_its_work, hands_over), resumes)

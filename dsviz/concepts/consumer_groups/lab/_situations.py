@@ -63,8 +63,10 @@ _TEXT = feedback_text(__file__)
 def together(classes: Classes, seed: int) -> Case:
     """A third member joins two, and nothing goes wrong."""
     starts = (0.0, 40.0, 4000.0 + seed % 10 * 70)
-    name = _TEXT["run-third-member-joins"]
-    return Case(name, grouped(classes, name, starts, 9000.0, backlog=6), seed, _TEXT["together"])
+    name = _TEXT.name("together")
+    return Case(
+        name, grouped(classes, name, starts, 9000.0, backlog=6), seed, _TEXT.advice("together")
+    )
 
 
 # Families -------------------------------------------------------------------------------------
@@ -141,8 +143,10 @@ def directed(classes: Classes, seed: int) -> Iterator[Case]:
     seen = set()
     for family in (owner_cases, commit_cases, live_cases, dealt_in_groups):
         for case in family(classes, seed):
-            if case.name not in seen:
-                seen.add(case.name)
+            run = case.scenario
+            key = repr((case.name, run.duration, list(run.nodes), run.faults))  # names may be equal
+            if key not in seen:
+                seen.add(key)
                 yield case
     yield from restart_cases(classes, seed)
 
@@ -178,9 +182,9 @@ def storm(classes: Classes, seed: int) -> Case:
             who = draw.choice([name for name in inside if name != "c1"])
             inside.remove(who)
             ops.append(Op("go", "", to=who, at=at))
-    name = _TEXT["run-fourteen-members-come"]
+    name = _TEXT.name("storm")
     scenario = coordinated(classes, name, members, 11_000.0, ops=ops)
-    return Case(name, scenario, seed, _TEXT["dies-after-joining"])
+    return Case(name, scenario, seed, _TEXT.hint("session-start"))
 
 
 def stalls(classes: Classes, seed: int) -> Case:
@@ -196,7 +200,7 @@ def stalls(classes: Classes, seed: int) -> Case:
         else:
             faults += [Crash(name, at=at), Restart(name, at=at + draw.uniform(200, 7000))]
     end = max(fault.ends or fault.at for fault in faults) + AFTER
-    name = _TEXT["run-members-freeze-crash"]
+    name = _TEXT.name("members-freeze-crash-and-restart")
     if draw.random() < 0.6:
         members = partners(4)
         return Case(name, coordinated(classes, name, members, end, *faults), seed)
@@ -222,7 +226,7 @@ def bad_links(classes: Classes, seed: int) -> Case:
         faults += [PowerLoss("coord", at=at), Restart("coord", at=at + draw.uniform(20, 1500))]
     else:
         faults.append(Crash("c2", at=at))
-    name = _TEXT["run-messages-lost-duplicated"]
+    name = _TEXT.name("bad-links")
     end = 8600 + AFTER
     return Case(name, coordinated(classes, name, members, end, *faults), seed)
 
@@ -260,6 +264,6 @@ def dealing(classes: Classes, seed: int) -> Iterator[Case]:
         "op": Client(operations=tuple(ops), timeout=80.0),
         "assignor": classes["StickyAssignor"](),
     }
-    name = _TEXT["run-partitions-assigned"]
+    name = _TEXT.name("dealing")
     end = 100.0 * (len(questions) + 2)
     yield Case(name, Scenario(name, nodes, end, Network(HOP)), seed)

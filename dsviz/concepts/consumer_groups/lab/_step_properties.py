@@ -9,11 +9,8 @@ from dsviz.concepts.consumer_groups.lab._assignment_properties import balanced
 from dsviz.concepts.consumer_groups.lab._cluster import CALM, HEARTBEAT
 from dsviz.concepts.consumer_groups.lab._coordinator_properties import _wrong_generation
 from dsviz.concepts.consumer_groups.lab._history import Book, acts, broken, partitions_of, told
-from dsviz.content._wording import feedback_text
 from dsviz.grading.lab import Rule
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 POSITIONS = "each commit has the position"
 REJOINS = "a removed member joins again"
@@ -47,7 +44,7 @@ def commits_positions(trace: Trace) -> Verdict:
     for p in sorted(positions.keys() - committed):
         sentence = f"c1 had sent no commit for p{p} by {trace.duration:,.0f} ms"
         return broken(POSITIONS, sentence, trace.duration)
-    return Verdict(POSITIONS, "ok", _TEXT["ok-each-commit-offset"])
+    return Verdict(POSITIONS, "ok", "Each commit had the offset of the next record.")
 
 
 @labeled(REJOINS)
@@ -71,7 +68,7 @@ def rejoins(trace: Trace) -> Verdict:
     if removed is not None:
         sentence = f"c1 received unknown at {removed:,.0f} ms, and did not join again"
         return broken(REJOINS, sentence, trace.duration)
-    return Verdict(REJOINS, "ok", _TEXT["ok-member-joined-again"])
+    return Verdict(REJOINS, "ok", "The member joined again whenever it was removed.")
 
 
 @labeled(GENERATIONS)
@@ -86,7 +83,7 @@ def new_generations(trace: Trace) -> Verdict:
             if wrong is not None:
                 return broken(GENERATIONS, wrong, act.time, act.seq)
         book.see(act)
-    return Verdict(GENERATIONS, "ok", _TEXT["ok-each-rebalance-higher"])
+    return Verdict(GENERATIONS, "ok", "Each rebalance had a higher generation.")
 
 
 @labeled(TARGET)
@@ -118,7 +115,7 @@ def everyone_is_told(trace: Trace) -> Verdict:
                 f"{missing} by {trace.duration:,.0f} ms"
             )
             return broken(TOLD, sentence, trace.duration)
-    return Verdict(TOLD, "ok", _TEXT["ok-every-running-member"])
+    return Verdict(TOLD, "ok", "Every running member received the newest generation.")
 
 
 @labeled(REMOVED)
@@ -132,7 +129,7 @@ def leaves_without_committing(trace: Trace) -> Verdict:
                 "been told that it was removed"
             )
             return broken(REMOVED, sentence, act.time, act.seq)
-    return Verdict(REMOVED, "ok", _TEXT["ok-member-did-not"])
+    return Verdict(REMOVED, "ok", "The member did not commit when it was removed.")
 
 
 @labeled(NEEDED)
@@ -142,21 +139,23 @@ def no_empty_revoke(trace: Trace) -> Verdict:
         if not partitions_of(act.msg):
             sentence = f"coord sent {act.msg.dst} a revoke without partitions at {act.time:,.0f} ms"
             return broken(NEEDED, sentence, act.time, act.seq)
-    return Verdict(NEEDED, "ok", _TEXT["ok-only-members-something"])
+    return Verdict(NEEDED, "ok", "Only members with something to give up were asked.")
 
 
 STEP_RULES = {
-    REMOVED: Rule(8, _TEXT["rule-8-removed-member-does"]),
-    NEEDED: Rule(7, _TEXT["rule-7-each-revoke-names"]),
-    POSITIONS: Rule(1, _TEXT["rule-1-each-commit-position"]),
-    REJOINS: Rule(3, _TEXT["rule-3-removed-member-joins"]),
-    GENERATIONS: Rule(6, _TEXT["rule-6-each-rebalance-new"]),
+    REMOVED: Rule(8, "After unknown, your partitions belong to others, so do not commit them."),
+    NEEDED: Rule(7, "Send nothing to a member that keeps all of its partitions."),
+    POSITIONS: Rule(1, "Send coord one commit per partition, with the offset of the next record."),
+    REJOINS: Rule(3, "After unknown, a member keeps its generation and asks to join again."),
+    GENERATIONS: Rule(6, "Start one new generation per rebalance, before the first assign."),
     TARGET: Rule(
         4,
-        _TEXT["rule-4-assignments-follow-target"],
+        "If your assignor has passed step 4, check that the target becomes the members' current "
+        "assignment, and that each of them is sent its own share.",
     ),
     TOLD: Rule(
         5,
-        _TEXT["rule-5-every-member-newest"],
+        "Every member needs an assign in each generation, even an empty one. A consumer that was "
+        "removed joins again only when its heartbeat is answered with unknown.",
     ),
 }

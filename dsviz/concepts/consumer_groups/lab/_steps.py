@@ -99,10 +99,10 @@ PROCESS = _step(
     "process",
     "Processor",
     (*FORM, own_partitions, goes_on, commits_positions),
-    _script(_TEXT["run-c1-owns-two"], _TEXT["positions"], 1100, FIRST),
+    _script(_TEXT.name("c1-owns-two-partitions"), _TEXT.hint("positions"), 1100, FIRST),
     _script(
-        _TEXT["run-c1-commits-records"],
-        _TEXT["positions"],
+        _TEXT.name("commit-with-buffer"),
+        _TEXT.hint("positions"),
         3000,
         _assign(20, 3, {1: 4, 2: 7}),
         backlog=20,
@@ -112,28 +112,45 @@ REVOKE = _step(
     "revoke",
     "Revoker",
     (*MEMBER_ALONE, rejoins),
-    _script(_TEXT["run-p1-revoked-middle"], _TEXT["asked-soon"], 1200, FIRST, _revoke(730, 1)),
+    _script(
+        _TEXT.name("p1-revoked-in-middle-of-batch"),
+        _TEXT.hint("revoked-buffer"),
+        1200,
+        FIRST,
+        _revoke(730, 1),
+    ),
     # A member may finish its batch first, after which only the repeat tells `goes_on` about p0.
     _script(
-        _TEXT["run-p0-revoked-p1"], _TEXT["keeps"], 3500, FIRST, _revoke(580, 0), _revoke(1600, 0)
+        _TEXT.name("p0-revoked-and-p1-continues"),
+        _TEXT.hint("partial-revocation"),
+        3500,
+        FIRST,
+        _revoke(580, 0),
+        _revoke(1600, 0),
     ),
     _script(
-        _TEXT["run-request-repeated"],
-        _TEXT["repeated-revoke"],
+        _TEXT.name("request-repeated"),
+        _TEXT.hint("repeated-revoke"),
         3500,
         FIRST,
         _revoke(730, 1),
         _revoke(2200, 1),
     ),
     _script(
-        _TEXT["run-request-overlaps-earlier"],
-        _TEXT["repeated-revoke"],
+        _TEXT.name("request-overlaps-earlier-one"),
+        _TEXT.hint("repeated-revoke"),
         3500,
         FIRST,
         _revoke(580, 0),
         _revoke(2080, 0, 1),
     ),
-    _script(_TEXT["run-c1-removed-middle"], _TEXT["outside"], 1700, FIRST, UNKNOWN),
+    _script(
+        _TEXT.name("c1-removed-in-middle-of-batch"),
+        _TEXT.hint("rejoin-empty"),
+        1700,
+        FIRST,
+        UNKNOWN,
+    ),
     member.outside,
     details=(leaves_without_committing,),
 )
@@ -142,20 +159,14 @@ OUTDATED = _step(
     "Consumer",
     (*MEMBER_ALONE, rejoins),
     _script(
-        _TEXT["run-assign-arrives-twice"],
-        _TEXT["same-again"],
+        _TEXT.name("assign-arrives-twice"),
+        _TEXT.hint("duplicate-assignment"),
         1900,
         FIRST,
         _revoke(850, 1),
         _assign(900, 1, {0: 0, 1: 0}),
     ),
-    _script(
-        _TEXT["run-assign-omits-partition"],
-        _TEXT["omitted"],
-        3500,
-        FIRST,
-        _assign(640, 2, {0: 0, 2: 1}),
-    ),
+    _script(*_TEXT.situation("assign-omits-partition"), 3500, FIRST, _assign(640, 2, {0: 0, 2: 1})),
     member.keeps,
     member.busy,
     member.old_messages,
@@ -208,29 +219,29 @@ def _confirms_after_leaving(classes: Classes, seed: int) -> Case:
     members = partners(3) | {"c1": Partner(gives_back=600.0), "c4": Partner(starts=at)}
     late = Delay(300.0, "c2", "coord", at=at, duration=50.0)
     ops = [Op("go", "", to="c2", at=at + 150)]
-    name = _TEXT["run-confirmation-after-leaving"]
+    name = _TEXT.name("confirms-after-leaving")
     return Case(name, coordinated(classes, name, members, CHANGE + AFTER, late, ops=ops), seed)
 
 
 HANDOVER = (*FORM, one_owner, balanced, served, asks_for_little, everyone_is_told)
 FENCED = (*HANDOVER, commits)
-CROWD = _small(_TEXT["run-seven-members-share"], _TEXT["joins"], range(0, 1400, 200), 4500)
+CROWD = _small(_TEXT.name("crowd"), _TEXT.hint("joins"), range(0, 1400, 200), 4500)
 
 JOIN = _step(
     "join",
     "Rebalancer",
     (*FORM, new_generations, follows_target, everyone_is_told, served),
-    _small(_TEXT["run-three-members-join"], _TEXT["joins"], (0, 40, 80), 130),
+    _small(_TEXT.name("three-members-join"), _TEXT.hint("joins"), (0, 40, 80), 130),
     CROWD,
 )
 BARRIER = _step(
     "barrier",
     "CooperativeRebalancer",
     HANDOVER,
-    _small(_TEXT["run-c2-joins-c1"], _TEXT["joins"], (0, 40), 130, gives_back=30),
+    _small(_TEXT.name("c2-joins-c1"), _TEXT.hint("joins"), (0, 40), 130, gives_back=30),
     _small(
-        _TEXT["run-c3-joins-during"],
-        _TEXT["changes-in-barrier"],
+        _TEXT.name("c3-joins-during-rebalance"),
+        _TEXT.hint("change-during-rebalance"),
         (0, 200, 400),
         4000,
         gives_back=400,
@@ -243,9 +254,19 @@ SESSION = _step(
     "session",
     "SessionTracker",
     HANDOVER,
-    _small(_TEXT["run-c2-crashes"], _TEXT["crash"], (0, 200), 1500 + AFTER, Crash("c2", 1500)),
     _small(
-        _TEXT["run-c2-freezes-wakes"], _TEXT["crash"], (0, 200), 11_000, Pause("c2", 1500, 5000)
+        _TEXT.name("crash"),
+        _TEXT.hint("session-timeout"),
+        (0, 200),
+        1500 + AFTER,
+        Crash("c2", 1500),
+    ),
+    _small(
+        _TEXT.name("c2-freezes-and-wakes-up"),
+        _TEXT.hint("session-timeout"),
+        (0, 200),
+        11_000,
+        Pause("c2", 1500, 5000),
     ),
     coordinator.leaves,
     coordinator.dies_in_barrier,
@@ -256,7 +277,13 @@ FENCE = _step(
     "fence",
     "FencingCoordinator",
     FENCED,
-    _small(_TEXT["run-c2-wakes-up"], _TEXT["zombie"], (0, 200), 11_500, Pause("c2", 3000, 7500)),
+    _small(
+        _TEXT.name("c2-wakes-up-as-zombie"),
+        _TEXT.hint("zombie-commit"),
+        (0, 200),
+        11_500,
+        Pause("c2", 3000, 7500),
+    ),
     coordinator.zombie,
     coordinator.greedy,
     coordinator.commit_of_old_generation,
@@ -267,15 +294,15 @@ RESEND = _step(
     "RetryingCoordinator",
     FENCED,
     _small(
-        _TEXT["run-assign-lost"],
-        _TEXT["unheard"],
+        _TEXT.name("assign-lost"),
+        _TEXT.hint("unheard"),
         (0, 200),
         700 + AFTER,
         Cut("coord", "c2", 200, 500),
     ),
     _small(
-        _TEXT["run-heartbeat-arrives-during"],
-        _TEXT["late-confirmation"],
+        _TEXT.name("heartbeat-arrives-during-rebalance"),
+        _TEXT.hint("confirmation-generation"),
         (0, 200),
         3000,
         gives_back=1200,
@@ -291,8 +318,8 @@ PERSIST = _step(
     "Coordinator",
     RESTARTED,
     _small(
-        _TEXT["run-coordinator-loses-power-2"],
-        _TEXT["killed"],
+        _TEXT.name("coordinator-loses-power"),
+        _TEXT.hint("coordinator-recovery"),
         (0, 200),
         4500,
         PowerLoss("coord", 3300),

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.concepts.cqrs.lab._cluster import cluster
 from dsviz.concepts.cqrs.lab._steps import one_shop
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import (
     Benchmark,
     Demo,
@@ -15,13 +15,12 @@ from dsviz.grading.lab import Classes
 from dsviz.narration import in_flight
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _one_order(classes: Classes) -> Scenario:
     made = one_shop(classes, 1, 0, think=1.0, until=10.0)
-    return replace(made, name=_TEXT["run-finished-system"], duration=25)
+    return replace(made, name="The finished system", duration=25)
 
 
 def _three_customers(classes: Classes) -> Scenario:

@@ -8,10 +8,8 @@ from typing import Any
 
 from dsviz.check.timeline import Step, with_last_save
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 SHOPS = ("a", "b")
 OLD, NEW = 10, 13  # points for an order, before and after the rebuild
 STAND_IN = "stand-in view"  # its role in a trace
@@ -42,7 +40,7 @@ class Shops:
             if first != response:
                 return step.violates(SAME, did, f"but its first response was {first}")
             if stored and saved < self.received.get(order, 0.0):
-                return step.violates(ORDER_SAVED, did, _TEXT["failed-before-order-disk"])
+                return step.violates(ORDER_SAVED, did, "before that order was on its disk")
         return None
 
 
@@ -67,9 +65,7 @@ class View:
         elif step.receives("rebuild") and self.rebuild is None:
             self.rebuild = step.time
         elif step.sends("ok") and self.rebuild is not None and saved < self.rebuild:
-            return step.violates(
-                REBUILD_SAVED, "acknowledged the rebuild", _TEXT["failed-before-saving"]
-            )
+            return step.violates(REBUILD_SAVED, "acknowledged the rebuild", "before saving it")
         elif step.sends("page") and msg.re in self.readers:
             return self._serves(step, self.readers[msg.re], saved)
         return None
@@ -86,7 +82,7 @@ class View:
         arrivals = self.orders[customer].values()
         worth = OLD if self.rebuild is None else NEW
         if worth * sum(at <= saved for at in arrivals) < points <= worth * len(arrivals):
-            return step.violates(PAGE_SAVED, did, _TEXT["failed-before-all-those"])
+            return step.violates(PAGE_SAVED, did, "before all of those orders were on its disk")
         return None
 
 
@@ -101,4 +97,4 @@ def follows_the_protocol(trace: Trace) -> Verdict:
             found = view.follow(step, saved)
         if found is not None:
             return found
-    return Verdict("follows the protocol", "ok", _TEXT["ok-every-response-followed"])
+    return Verdict("follows the protocol", "ok", "Every response followed the rules.")

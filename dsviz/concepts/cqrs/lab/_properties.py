@@ -7,14 +7,11 @@ from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.cqrs.lab import _invariants as invariants
 from dsviz.concepts.cqrs.lab._cluster import ASKED_SHOP, REPLAY, SETTLED, SHOWN, SOON, STOCK
 from dsviz.concepts.cqrs.lab._invariants import NEW, OLD
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def quiet_since(trace: Trace) -> float:
@@ -41,7 +38,7 @@ def pages_are_right(trace: Trace) -> Verdict:
                 said += f", but at {op.return_ms:,.0f} ms its page had {op.result} points"
                 said += f" instead of {' or '.join(map(str, right))}"
                 return broken(name, trace, said, mine[-1], op, label="read-your-writes")
-    return Verdict(name, "ok", _TEXT["ok-every-page-counted"])
+    return Verdict(name, "ok", "Every page counted each order once.")
 
 
 def view_catches_up(trace: Trace) -> Verdict:
@@ -59,7 +56,7 @@ def view_catches_up(trace: Trace) -> Verdict:
                 said = f"at {called:,.0f} ms the page of {op.key} had {op.result} points instead of"
                 said += f" {due}, although there had been no fault since {quiet:,.0f} ms"
                 return broken(name, trace, said, op)
-    return Verdict(name, "ok", _TEXT["ok-view-caught-up"])
+    return Verdict(name, "ok", "The view caught up.")
 
 
 def points_stay(trace: Trace) -> Verdict:
@@ -73,11 +70,9 @@ def points_stay(trace: Trace) -> Verdict:
                     f"a visitor saw {best.result} points for {op.key} at {best.return_ms:,.0f} ms"
                 )
                 said += f", and {op.result} at {op.return_ms:,.0f} ms"
-                return broken(
-                    name, trace, said, best, op, label=_TEXT["label-points-never-decrease"]
-                )
+                return broken(name, trace, said, best, op, label="points never decrease")
             most[op.key] = op if op.result >= best.result else best
-    return Verdict(name, "ok", _TEXT["ok-no-total-ever"])
+    return Verdict(name, "ok", "No total ever decreased.")
 
 
 def stock_is_kept(trace: Trace) -> Verdict:
@@ -96,7 +91,7 @@ def stock_is_kept(trace: Trace) -> Verdict:
             said = f"order {op.value} was rejected as sold out at {op.return_ms:,.0f} ms"
             said += f", but only {len(taken)} of {STOCK} had been ordered"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-each-shop-sold"])
+    return Verdict(name, "ok", "Each shop sold its stock and no more.")
 
 
 def answered_soon(trace: Trace) -> Verdict:
@@ -108,10 +103,8 @@ def answered_soon(trace: Trace) -> Verdict:
             said = (
                 f"{op.process} asked for its page at {op.call_ms:,.0f} ms and still had no answer"
             )
-            return broken(
-                name, trace, f"{said} at {due:,.0f} ms", op, label=_TEXT["label-prompt-answers"]
-            )
-    return Verdict(name, "ok", _TEXT["ok-every-query-answered"])
+            return broken(name, trace, f"{said} at {due:,.0f} ms", op, label="prompt answers")
+    return Verdict(name, "ok", "Every query was answered promptly.")
 
 
 def shops_are_spared(trace: Trace) -> Verdict:
@@ -120,10 +113,10 @@ def shops_are_spared(trace: Trace) -> Verdict:
     for event in trace.select("deliver", kind="behind"):
         said = f"the view gave up at {event.time:,.0f} ms and told {event.node} to ask the shop"
         return Verdict(name, "violated", said, event.time, (event.seq,))
-    return Verdict(name, "ok", _TEXT["ok-view-answered"])
+    return Verdict(name, "ok", "The view answered.")
 
 
-@labeled(_TEXT["label-requests-answered-after"])
+@labeled("requests are answered after recovery")
 def recovers(trace: Trace) -> Verdict:
     """Check that each request after the last fault is answered in time."""
     return Liveness(SETTLED, name="it goes on")(trace)
@@ -139,18 +132,18 @@ PROMISES = (
     recovers,
 )
 RULES = {
-    invariants.SAME: Rule(1, _TEXT["rule-1-retry-gets-same"]),
+    invariants.SAME: Rule(1, "Do you look for the order in the list before anything else?"),
     "the stock is kept": Rule(2),
-    invariants.ORDER_SAVED: Rule(2, _TEXT["rule-2-order-saved-before"]),
+    invariants.ORDER_SAVED: Rule(2, "If the power fails right now, what is on the disk?"),
     "pages are right": Rule(3),
     "points stay": Rule(4),
     invariants.MONOTONIC: Rule(4),
-    invariants.PAGE_SAVED: Rule(4, _TEXT["rule-4-page-counts-only"]),
+    invariants.PAGE_SAVED: Rule(4, "If the power fails right now, what will the next page say?"),
     "nobody waits for long": Rule(5, cost=True),
     "shops are spared": Rule(6, cost=True),
     "the view catches up": Rule(7),
     "it goes on": Rule(7),
     "no errors": Rule(8),
     "comes to rest": Rule(8),
-    invariants.REBUILD_SAVED: Rule(9, _TEXT["rule-9-rebuild-saved-before"]),
+    invariants.REBUILD_SAVED: Rule(9, "If the view crashes right now, who restarts the rebuild?"),
 }

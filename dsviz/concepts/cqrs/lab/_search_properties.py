@@ -13,12 +13,10 @@ from dsviz.concepts.cqrs.lab import _invariants as invariants
 from dsviz.concepts.cqrs.lab._cluster import REPLAY, SETTLED, SHOWN
 from dsviz.concepts.cqrs.lab._invariants import NEW, OLD
 from dsviz.concepts.cqrs.lab._properties import stock_is_kept
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 LATE = 10  # ms under way, after which a message counts as delayed
 
 
@@ -46,10 +44,10 @@ def saves_what_it_shows(trace: Trace) -> Verdict:
                 saved.learn(node, [(msg.src, position)])
         elif step.sends("stored") and not saved.has(node, field(msg, "order", str)):
             did = f"confirmed order {step.field('order')}"
-            return step.violates(invariants.ORDER_SAVED, did, _TEXT["failed-before-order-disk"])
+            return step.violates(invariants.ORDER_SAVED, did, "before that order was on its disk")
         elif step.sends("ok") and msg.dst == "op" and not saved.has(node, "rebuild"):
             did = "acknowledged the rebuild"
-            return step.violates(invariants.REBUILD_SAVED, did, _TEXT["failed-before-saving"])
+            return step.violates(invariants.REBUILD_SAVED, did, "before saving it")
         elif step.sends("page") and msg.re in readers:
             customer, points = readers[msg.re], step.field("points")
             count = sum(saved.has(node, event) for event in events[customer])
@@ -57,9 +55,9 @@ def saves_what_it_shows(trace: Trace) -> Verdict:
             possible = [n * worth for n in range(count + 1) for worth in (OLD, NEW)]
             if points not in possible and any(points in (n * OLD, n * NEW) for n in unsaved):
                 did = f"sent {points} points for {customer}"
-                but = _TEXT["failed-before-all-those"]
+                but = "before all of those orders were on its disk"
                 return step.violates(invariants.PAGE_SAVED, did, but)
-    return Verdict("saves what it shows", "ok", _TEXT["ok-every-response-backed"])
+    return Verdict("saves what it shows", "ok", "Every response was backed by the disk.")
 
 
 def pages_count_orders(trace: Trace) -> Verdict:
@@ -92,10 +90,10 @@ def pages_count_orders(trace: Trace) -> Verdict:
             if asked > settled and points not in [n * worth for n in range(due, most + 1)]:
                 but = f"but it should have caught up with {due} orders of {worth} points by then"
                 return step.violates("the view catches up", did, but)
-    return Verdict("pages are right", "ok", _TEXT["ok-every-page-counted"])
+    return Verdict("pages are right", "ok", "Every page counted each order once.")
 
 
-@labeled(_TEXT["label-requests-answered-after"])
+@labeled("requests are answered after recovery")
 def recovers(trace: Trace) -> Verdict:
     """Check that each request after the last fault is answered in time."""
     return Liveness(SETTLED, _quiet_since(trace), "it goes on")(trace)
@@ -110,7 +108,7 @@ def retries_are_answered(trace: Trace) -> Verdict:
             said = f"{op.process} kept repeating its {op.f} request, but had no response by "
             said += f"{due:,.0f} ms, although there had been no fault since {quiet:,.0f} ms"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-retry-answered"], label=label)
+    return Verdict(name, "ok", "Every retry was answered.", label=label)
 
 
 SAFETY = (

@@ -19,83 +19,54 @@ QUICK = replace(RUNS, promises=(*PROMISES, answered_soon))
 SPARED = replace(RUNS, promises=(*PROMISES, shops_are_spared))
 REMADE = replace(RUNS, cluster=remade, begin=LATER)
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 SELLS = (
     Situation(
-        _TEXT["run-shop-pauses"],
-        _TEXT["shop-pauses"],
+        *_TEXT.situation("shop-pauses"),
         lambda at, later: [Pause("a", at + later, 60)],
         after=(0, 30, 60),
     ),
     Situation(
-        _TEXT["run-shop-responses-lost"],
-        _TEXT["shop-responses-lost"],
+        *_TEXT.situation("shop-responses-lost"),
         lambda at, later: [Loss(1.0, "a", None, at + later, 50)],
         after=(0, 25, 50, 75, 100),
     ),
     Situation(
-        _TEXT["run-shop-loses-power"],
-        _TEXT["shop-loses-power"],
+        *_TEXT.situation("shop-loses-power"),
         lambda at, later: [PowerLoss("a", at + later), Restart("a", at + later + 20)],
         after=(0, 8),
     ),
 )
 TELLS = (
+    Situation(*_TEXT.situation("events-lost"), lambda at: [Cut("a", "view", at, 60)]),
+    Situation(*_TEXT.situation("view-acknowledgments-lost"), lambda at: [Cut("view", "a", at, 60)]),
+    Situation(*_TEXT.situation("events-late"), lambda at: [Delay(25, "a", "view", at, 15)]),
     Situation(
-        _TEXT["run-events-lost"],
-        _TEXT["events-lost"],
-        lambda at: [Cut("a", "view", at, 60)],
-    ),
-    Situation(
-        _TEXT["run-view-acknowledgments-lost"],
-        _TEXT["view-acknowledgments-lost"],
-        lambda at: [Cut("view", "a", at, 60)],
-    ),
-    Situation(
-        _TEXT["run-events-late"],
-        _TEXT["events-late"],
-        lambda at: [Delay(25, "a", "view", at, 15)],
-    ),
-    Situation(
-        _TEXT["run-view-crashes"],
-        _TEXT["view-crashes"],
+        *_TEXT.situation("view-crashes"),
         lambda at, later: [Crash("view", at + later), Restart("view", at + later + 15)],
         after=(0, 4, 8),
     ),
 )
-FAR_BEHIND = Situation(
-    _TEXT["run-view-cut-off"],
-    _TEXT["far-behind"],
-    lambda at: [Cut("b", "view", at, 200)],
-)
-SLOW = Situation(
-    _TEXT["run-events-take-25"],
-    _TEXT["slow"],
-    lambda at: [Delay(25, "a", "view", at, 200)],
-)
+FAR_BEHIND = Situation(*_TEXT.situation("far-behind"), lambda at: [Cut("b", "view", at, 200)])
+SLOW = Situation(*_TEXT.situation("slow"), lambda at: [Delay(25, "a", "view", at, 200)])
 AGAIN = (
     CALM,
     Situation(
-        _TEXT["run-events-sent-before"],
-        _TEXT["events-sent-before-rebuild-arrive"],
+        *_TEXT.situation("late-events-after-rebuild"),
         lambda at: [Delay(40, "a", "view", at - 55, 50)],
     ),
     Situation(
-        _TEXT["run-request-replay-lost"],
-        _TEXT["request-replay-lost"],
+        *_TEXT.situation("request-to-replay-lost"),
         lambda at, later: [Cut("view", "a", at - 10, later)],
         after=(20, 50),
     ),
     Situation(
-        _TEXT["run-view-crashes-during"],
-        _TEXT["view-crashes-during-rebuild"],
+        *_TEXT.situation("view-crashes-during-rebuild"),
         lambda at, later: [Crash("view", at + later), Restart("view", at + later + 15)],
         after=(0, 20, 50),
     ),
     Situation(
-        _TEXT["run-shop-cut-off"],
-        _TEXT["shop-cut-off-during-rebuild"],
-        lambda at: [Cut("a", "view", at, 90)],
+        *_TEXT.situation("shop-cut-off-during-rebuild"), lambda at: [Cut("a", "view", at, 90)]
     ),
 )
 RELAY = ("events", "ack", "rebuild", "ok", "have")  # the last is from version 1
@@ -110,20 +81,11 @@ AIMED = Attack(
     )
 )
 
-ONCE = situations(
-    RUNS, "sold once, and told", 2, CALM, *TELLS, *SELLS, label=_TEXT["label-orders-count-once"]
-)
-SEEN = situations(
-    QUICK, "own orders are seen soon", 1, FAR_BEHIND, label=_TEXT["label-prompt-answers"]
-)
+ONCE = situations(RUNS, "sold once, and told", 2, CALM, *TELLS, *SELLS, label="orders count once")
+SEEN = situations(QUICK, "own orders are seen soon", 1, FAR_BEHIND, label="prompt answers")
 CHEAP = situations(SPARED, "the shops are spared", 1, SLOW)
 MADE = situations(REMADE, "made again while it serves", 1, *AGAIN, AIMED, label="rebuild")
 GRADED = (ONCE, SEEN, CHEAP, MADE)
 HIDDEN = hidden(
-    REMADE,
-    "mishaps of all kinds, hidden seeds",
-    3,
-    ONCE,
-    MADE,
-    label=_TEXT["label-random-faults-hidden"],
+    REMADE, "mishaps of all kinds, hidden seeds", 3, ONCE, MADE, label="random faults (hidden)"
 )

@@ -83,7 +83,7 @@ def ends_with_new_points(trace: Trace) -> Verdict:
         if trace.name == "one shop" and op.result != due:
             said = f"long after the rebuild, c1 has {op.result} points instead of {due}"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-pages-use-new"], label=label)
+    return Verdict(name, "ok", "The pages use the new points.", label=label)
 
 
 def rebuilds_once(trace: Trace) -> Verdict:
@@ -96,7 +96,7 @@ def rebuilds_once(trace: Trace) -> Verdict:
         if repeats and event.time > repeats[0].time:
             said = f"the repeat sent shop a back to position {event.data.position}"
             return Verdict(name, "violated", said, event.time, (event.seq,), label=label)
-    return Verdict(name, "ok", _TEXT["ok-rebuild-ran-once"], label=label)
+    return Verdict(name, "ok", "The rebuild ran once.", label=label)
 
 
 def skips_nothing(trace: Trace) -> Verdict:
@@ -116,7 +116,7 @@ def skips_nothing(trace: Trace) -> Verdict:
             )
             said += f" event {received[msg.dst] + 1} since its restart"
             return Verdict(name, "violated", said, one.time, label=label)
-    return Verdict(name, "ok", _TEXT["ok-no-event-skipped"], label=label)
+    return Verdict(name, "ok", "No event was skipped.", label=label)
 
 
 def empties_the_list(trace: Trace) -> Verdict:
@@ -137,7 +137,7 @@ def empties_the_list(trace: Trace) -> Verdict:
             acked[msg.dst] = msg.position
         elif one.sends("page", "behind") and waiting.pop(msg.re, None) is None:
             return one.violates(name, f"answered {msg.dst}", "although no such query was waiting")
-    return Verdict(name, "ok", _TEXT["ok-each-query-answered"])
+    return Verdict(name, "ok", "Each query was answered once.")
 
 
 def _small(properties: tuple[Property, ...], **options: Any) -> Setting:
@@ -164,34 +164,32 @@ VISIBLE = tuple(one for one in PROMISES if one is not invariants.follows_the_pro
 PATIENT = _small(VISIBLE, think=25.0)
 REBUILT = _small((*VISIBLE, ends_with_new_points), until=220.0, visitor=True, rebuild=REBUILD_AT)
 
-TOO_MANY = Situation(_TEXT["run-no-faults"], _TEXT["too-many"])
+TOO_MANY = Situation(*_TEXT.situation("too-many"))
 LOST_RESPONSE = replace(SELLS[1], faults=lambda at: [Cut("a", "c1", 0, 20)], after=())
 LOST_EVENT = replace(TELLS[0], faults=lambda at: [Cut("a", "view", 0, 15)])
 LOST_ACK = replace(TELLS[1], faults=lambda at: [Cut("view", "a", 0, 18)])
-GAP = replace(TELLS[3], advice=_TEXT["gap"])
-EAGER = Situation(_TEXT["run-query-overtakes-event"], _TEXT["eager"])
+GAP = replace(TELLS[3], advice=_TEXT.hint("gap"))
+EAGER = Situation(*_TEXT.situation("eager"))
 OUTAGE = replace(FAR_BEHIND, faults=lambda at: [Cut("a", "view", 0, 200)])
 CRASH = replace(TELLS[3], faults=lambda at: [Crash("view", 122), Restart("view", 126)], after=())
-REBUILD = Situation(_TEXT["run-rebuild"], _TEXT["rebuild"])
+REBUILD = Situation(*_TEXT.situation("rebuild"))
 FORGOTTEN = replace(
     AGAIN[3],
     faults=lambda at: [Crash("view", REBUILD_AT + 3.5), Restart("view", REBUILD_AT + 6)],
     after=(),
 )
 REPEATED = Situation(
-    _TEXT["run-operator-repeats-request"],
-    _TEXT["repeated"],
+    *_TEXT.situation("repeated"),
     lambda at, longer: [Cut("view", "op", at - 15, longer)],
     after=(40, 160),
 )
 REWOUND = Situation(
-    _TEXT["run-read-model-loses"],
-    _TEXT["rewound"],
+    *_TEXT.situation("rewound"),
     # Between a page and the next order, whose event makes the read model acknowledge again.
     lambda at: [Crash("view", 27), Restart("view", 28)],
 )
-OTHER_POINTS = Situation(_TEXT["run-order-worth-13"], _TEXT["other-points"])
-TWO_WAIT = replace(LOST_EVENT, advice=_TEXT["two-wait"])
+OTHER_POINTS = Situation(*_TEXT.situation("other-points"))
+TWO_WAIT = replace(LOST_EVENT, advice=_TEXT.hint("several-waiting-queries"))
 
 CHECKS = (
     step("order", _small(PROMISES, until=150.0), _shop("BasicService"), CALM),

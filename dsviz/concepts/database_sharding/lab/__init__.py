@@ -28,12 +28,8 @@ LAB = stepwise_lab(
     BENCHMARK,
     numbers=read_questions(__file__),
     hints=(
-        Hint(
-            "late freeze",
-            _TEXT["late-freeze-epoch"],
-            invariants.late_freeze,
-        ),
-        Hint("silence", _TEXT["rebalancer-silence"], silence),
+        Hint("late freeze", _TEXT.hint("freeze-epoch"), invariants.late_freeze),
+        Hint("silence", _TEXT.hint("rebalancer-silence"), silence),
     ),
     visible_seeds=(1, 2, 3),
     rules=RULES,

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.concepts.database_sharding.lab._cluster import cluster
 from dsviz.concepts.database_sharding.lab._steps import one_router
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import (
     Benchmark,
     Demo,
@@ -15,13 +15,12 @@ from dsviz.grading.lab import Classes
 from dsviz.narration import in_flight, shows
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _one_move(classes: Classes) -> Scenario:
     made = one_router((2, 20, 30), (12,), 75, classes, 1, 0)
-    return replace(made, name=_TEXT["run-finished-system"], duration=75)
+    return replace(made, name="The finished system", duration=75)
 
 
 def _there_and_back(classes: Classes) -> Scenario:

@@ -5,10 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 OWNER = "only the owner answers"
 HANDOVER = "a handover waits for a complete copy"
 GROWS = "a copy never shrinks"
@@ -46,7 +44,7 @@ def only_the_owner_answers(trace: Trace) -> Verdict:
                 return Verdict(OWNER, "violated", said, time, (cause,))
             if kind == "put":
                 stored.add(request)
-    return Verdict(OWNER, "ok", _TEXT["ok-every-request-answered"])
+    return Verdict(OWNER, "ok", "Every request was answered by the owner.")
 
 
 def hands_over_a_complete_copy(trace: Trace) -> Verdict:
@@ -66,7 +64,7 @@ def hands_over_a_complete_copy(trace: Trace) -> Verdict:
                 said += f"{owner} had reported it frozen and completely copied in epoch {epoch}"
                 return Verdict(HANDOVER, "violated", said, sent, (cause,))
             owner, epoch = msg.owner, epoch + 1
-    return Verdict(HANDOVER, "ok", _TEXT["ok-every-new-owner"])
+    return Verdict(HANDOVER, "ok", "Every new owner had a complete copy.")
 
 
 def copies_only_grow(trace: Trace) -> Verdict:
@@ -82,7 +80,7 @@ def copies_only_grow(trace: Trace) -> Verdict:
                 said = f"{node} had {before} entries, but only {sizes[node]} after it received "
                 said += f"“entries” at {time:,.0f} ms"
                 return Verdict(GROWS, "violated", said, time, (last[node],))
-    return Verdict(GROWS, "ok", _TEXT["ok-no-copy-lost"])
+    return Verdict(GROWS, "ok", "No copy lost entries.")
 
 
 def late_freeze(trace: Trace, verdict: Verdict) -> str | None:

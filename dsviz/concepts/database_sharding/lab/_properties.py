@@ -8,17 +8,14 @@ from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.database_sharding.lab import _invariants as invariants
 from dsviz.concepts.database_sharding.lab._cluster import SOON, WITHIN
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import (
     Rule,
     promises,
 )
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 
-
-@labeled(_TEXT["label-reads-include-acknowledged"])
+@labeled("reads include acknowledged writes")
 def reads_see_what_was_stored(trace: Trace) -> Verdict:
     """Check that a read includes every write that was acknowledged before it began."""
     name, history = "reads see what was stored", trace.history()
@@ -31,10 +28,10 @@ def reads_see_what_was_stored(trace: Trace) -> Verdict:
                 said = f"{op.value} was acknowledged at {op.return_ms:,.0f} ms"
                 missed = f"a read that began at {read.call_ms:,.0f} ms did not include it"
                 return promises.broken(name, trace, f"{said}, and {missed}", op, read)
-    return Verdict(name, "ok", _TEXT["ok-every-read-included"])
+    return Verdict(name, "ok", "Every read included all earlier acknowledged writes.")
 
 
-@labeled(_TEXT["label-move-finishes"])
+@labeled("the move finishes")
 def arrives(trace: Trace) -> Verdict:
     """Check that a requested move finishes soon after the last fault."""
     name, since = "the bucket arrives", last_fault(trace)
@@ -46,10 +43,10 @@ def arrives(trace: Trace) -> Verdict:
             said = f"the bucket was due to move to {wanted} from {began:,.0f} ms"
             said += f", but {owner} still owned it at {end:,.0f} ms"
             return Verdict(name, "violated", said, end)
-    return Verdict(name, "ok", _TEXT["ok-every-move-finished"])
+    return Verdict(name, "ok", "Every move finished in time.")
 
 
-@labeled(_TEXT["label-placement-even-consistent"])
+@labeled("placement is even and consistent")
 def keys_have_their_place(trace: Trace) -> Verdict:
     """Check that keys are spread evenly, stay where they are, and move to a new shard only."""
     name = "keys have their place"
@@ -76,7 +73,7 @@ def keys_have_their_place(trace: Trace) -> Verdict:
             said = f"with {many.value} shards instead of {few.value}, {old} of 1,000 keys had moved"
             said = f"at {many.return_ms:,.0f} ms, {said} from one old shard to another"
             return promises.broken(name, trace, said, few, many)
-    return Verdict(name, "ok", _TEXT["ok-keys-placed-evenly"])
+    return Verdict(name, "ok", "Keys are placed evenly and consistently.")
 
 
 JUDGED = (
@@ -90,16 +87,18 @@ JUDGED = (
     invariants.copies_only_grow,
 )
 RULES = {
-    "keys have their place": Rule(1, _TEXT["rule-1-keys-their-place"]),
+    "keys have their place": Rule(1, "Which keys does a new shard need, and which can stay?"),
     "acked records survive": Rule(2),
     "what was read stays": Rule(2),
     "failed means absent": Rule(2),
     "reads see what was stored": Rule(2),
-    invariants.GROWS: Rule(2, _TEXT["rule-2-copy-never-shrinks"]),
+    invariants.GROWS: Rule(2, "Can these entries be older than those that the shard already has?"),
     "no record twice": Rule(3),
     invariants.OWNER: Rule(4),
-    invariants.HANDOVER: Rule(5, _TEXT["rule-5-handover-waits-complete"]),
-    "saved first": Rule(6, _TEXT["rule-6-saved-first"]),
+    invariants.HANDOVER: Rule(
+        5, "Which report did the rebalancer act on, and from which epoch was it?"
+    ),
+    "saved first": Rule(6, "If the power fails just after this message, what is on the disk?"),
     "goes on": Rule(7),
     "the bucket arrives": Rule(8),
     "no errors": Rule(9),

@@ -38,17 +38,12 @@ RUNS = Setting(
 
 STEPS_OF_A_MOVE = tuple(range(-16, 20, 4))  # ms: the bucket moves from 20 ms before the first fault
 
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 HANDS_OVER = (
     CALM,
+    Situation(*_TEXT.situation("router-stale-map"), lambda at: [Cut("map", "r2", at - 30)]),
     Situation(
-        _TEXT["run-router-stale-map"],
-        _TEXT["router-stale-map"],
-        lambda at: [Cut("map", "r2", at - 30)],
-    ),
-    Situation(
-        _TEXT["run-old-owner-misses"],
-        _TEXT["old-owner-misses-new-map"],
+        *_TEXT.situation("old-owner-misses-map"),
         lambda at, later: [
             Cut("map", "s1", at - 30, 150),
             Cut("map", "r2", at - 30, 150),
@@ -57,14 +52,9 @@ HANDS_OVER = (
         ],
         after=STEPS_OF_A_MOVE,
     ),
+    Situation(*_TEXT.situation("copy-slow"), lambda at: [Delay(30, "s1", "s2", at - 20, 60)]),
     Situation(
-        _TEXT["run-copy-slow"],
-        _TEXT["copy-slow"],
-        lambda at: [Delay(30, "s1", "s2", at - 20, 60)],
-    ),
-    Situation(
-        _TEXT["run-outdated-map-arrives"],
-        _TEXT["outdated-map-arrives-late"],
+        *_TEXT.situation("outdated-map-arrives-late"),
         lambda at: [
             Delay(130, "map", "s1", at - 70, 60),
             Cut("map", "s1", at + 104, 120),
@@ -74,40 +64,35 @@ HANDS_OVER = (
         ],
     ),
     Situation(
-        _TEXT["run-new-owner-loses"],
-        _TEXT["new-owner-loses-power"],
+        *_TEXT.situation("new-owner-loses-power"),
         lambda at, later: [PowerLoss("s2", at + later), Restart("s2", at + later + 6)],
         after=STEPS_OF_A_MOVE,
     ),
     Situation(
-        _TEXT["run-replies-lost"],
-        _TEXT["replies-lost"],
+        *_TEXT.situation("replies-lost"),
         lambda at: [Cut("s1", "r1", at - 60, 70), Cut("s1", "r2", at - 60, 70)],
     ),
 )
 GOES_ON = (
     Situation(
-        _TEXT["run-rebalancer-crashes"],
-        _TEXT["rebalancer-crashes"],
+        *_TEXT.situation("rebalancer-crashes"),
         lambda at, later: [Crash("mv", at + later), Restart("mv", at + later + 30)],
         after=STEPS_OF_A_MOVE,
     ),
     Situation(
-        _TEXT["run-reports-reach-rebalancer"],
-        _TEXT["reports-reach-rebalancer-late"],
+        *_TEXT.situation("reports-reach-rebalancer-late"),
         lambda at, later: [Delay(340, "s1", "mv", at + later, 6)],
         after=(0, 4, 8),
     ),
     Situation(
-        _TEXT["run-reports-late-shards"],
-        _TEXT["reports-late-shards-cut-off"],
+        *_TEXT.situation("late-reports-and-partition"),
         lambda at: [Delay(100, "s1", "mv", at + 2, 105), Cut("s1", "s2", at + 8, 110)],
     ),
 )
 
 
 SLOW_COPIES = Situation(
-    _TEXT["run-bucket-moves-back"],
+    _TEXT.name("slow-copies"),
     "",
     lambda at: [Delay(10, *link, 100, SHUTTLES - 100) for link in (("s1", "s2"), ("s2", "s1"))],
 )
@@ -115,8 +100,7 @@ HANDOVER = ("copy", "entries", "ack", "have", "copied", "freeze", "assign")  # h
 SHUTTLING = replace(RUNS, cluster=shuttle)
 STRAGGLERS = (
     Situation(
-        _TEXT["run-messages-from-first"],
-        _TEXT["messages-from-first-move-arrive"],
+        *_TEXT.situation("stale-move-messages"),
         lambda at, later: [
             *SLOW_COPIES.faults(at),
             Delay(320, "mv", "s1", at + later, 20),
@@ -126,27 +110,23 @@ STRAGGLERS = (
         setting=SHUTTLING,
     ),
     Situation(
-        _TEXT["run-reports-from-first"],
-        _TEXT["reports-from-first-move-arrive"],
+        *_TEXT.situation("stale-move-reports"),
         lambda at, later: [*SLOW_COPIES.faults(at), Delay(later, "s1", "mv", at + 20, 40)],
         after=(110, 160),
         setting=SHUTTLING,
     ),
     Situation(
-        _TEXT["run-request-from-first"],
-        _TEXT["request-from-first-move-answered"],
+        *_TEXT.situation("stale-move-reply"),
         lambda at: [Delay(340, "mv", "s1", at - 20, 10), Cut("mv", "map", at + 320, 50)],
         setting=SHUTTLING,
     ),
 )
 OVERTAKEN = Situation(
-    _TEXT["run-first-copy-arrives"],
-    _TEXT["overtaken"],
+    *_TEXT.situation("overtaken"),
     lambda at: [Delay(80, "s1", "s2", at - 20, 16), Cut("map", "s2", at, 100)],
 )
 STALE_FREEZE = Situation(
-    _TEXT["run-freeze-from-first"],
-    _TEXT["stale-freeze"],
+    *_TEXT.situation("stale-freeze"),
     lambda at, later: [
         *SLOW_COPIES.faults(at),
         Delay(380, "mv", "s1", at + later, 20),
@@ -156,8 +136,7 @@ STALE_FREEZE = Situation(
     setting=SHUTTLING,
 )
 LOST_ACK = Situation(
-    _TEXT["run-ack-lost-next"],
-    _TEXT["lost-ack"],
+    *_TEXT.situation("lost-ack"),
     lambda at: [
         Cut("s1", "mv", at - 20, 245),  # without a report, the owner is not frozen
         Cut("s2", "s1", at + 55, 45),
@@ -165,8 +144,7 @@ LOST_ACK = Situation(
     ],
 )
 EARLY_REPORT = Situation(
-    _TEXT["run-restarted-rebalancer-gets"],
-    _TEXT["early-report"],
+    *_TEXT.situation("early-report"),
     lambda at: [
         Delay(30, "s1", "mv", at - 20, 30),
         Crash("mv", at),
@@ -182,13 +160,8 @@ def places(name: str, points: int, *chosen: Situation, **more: Any) -> Check:
     return situations(setting, name, points, *chosen, **more)
 
 
-MORE_SHARDS = Situation(_TEXT["run-shards-added"], _TEXT["more-shards"])
-KEYS = places(
-    "keys have their place",
-    1,
-    MORE_SHARDS,
-    label=_TEXT["label-placement-even-consistent"],
-)
+MORE_SHARDS = Situation(*_TEXT.situation("more-shards"))
+KEYS = places("keys have their place", 1, MORE_SHARDS, label="placement is even and consistent")
 SAFE = situations(
     RUNS,
     "nothing is lost on the way",
@@ -196,7 +169,7 @@ SAFE = situations(
     *HANDS_OVER,
     OVERTAKEN,
     LOST_ACK,
-    label=_TEXT["label-no-write-lost"],
+    label="no write is lost",
 )
 DONE = situations(
     RUNS,
@@ -206,13 +179,9 @@ DONE = situations(
     *STRAGGLERS,
     STALE_FREEZE,
     EARLY_REPORT,
-    label=_TEXT["label-move-finishes"],
+    label="the move finishes",
 )
 GRADED = (KEYS, SAFE, DONE)
 HIDDEN = hidden(
-    RUNS,
-    "mishaps of all kinds, hidden seeds",
-    3,
-    *GRADED,
-    label=_TEXT["label-random-faults-hidden"],
+    RUNS, "mishaps of all kinds, hidden seeds", 3, *GRADED, label="random faults, hidden seeds"
 )

@@ -109,7 +109,7 @@ def all_are_answered(trace: Trace) -> Verdict:
         if op.status != "ok":
             said = f"the {op.f} that began at {op.call_ms:,.0f} ms was never answered"
             return promises.broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-request-answered-2"], label=label)
+    return Verdict(name, "ok", "Every request was answered.", label=label)
 
 
 def copy_is_complete(trace: Trace) -> Verdict:
@@ -122,7 +122,7 @@ def copy_is_complete(trace: Trace) -> Verdict:
     elif counts[-1:] != [copy]:
         said = f"s2 has {copy} entries at the end, but has not acknowledged that count"
     else:
-        return Verdict(name, "ok", _TEXT["ok-copy-caught-up"], label=label)
+        return Verdict(name, "ok", "The copy caught up.", label=label)
     return Verdict(name, "violated", said, trace.duration, label=label)
 
 
@@ -138,7 +138,7 @@ def moves_as_requested(trace: Trace) -> Verdict:
     if len(changes) < requests:
         said = f"the move had not finished by {trace.duration:,.0f} ms"
         return Verdict(name, "violated", said, trace.duration, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-requested-move"], label=label)
+    return Verdict(name, "ok", "Every requested move finished.", label=label)
 
 
 def _small(writes: Sequence[float], moves: Sequence[float], read: float) -> Setting:
@@ -165,21 +165,15 @@ BUSY_MOVE = _small((2, 20, 35), (12,), 80)
 THERE_AND_BACK = _small((2, 150), (12, 60), 165)
 SLOW_MOVE = _small((2, 30), (12,), 130)
 
-NO_FAULTS = Situation(_TEXT["run-no-faults"], _TEXT["no-faults"])
+NO_FAULTS = Situation(*_TEXT.situation("no-faults"))
 LOST_REPLY = replace(
-    HANDS_OVER[-1], name=_TEXT["run-reply-lost"], faults=lambda at: [Cut("s1", "r1", 0, 10)]
+    HANDS_OVER[-1], name=_TEXT.name("lost-reply"), faults=lambda at: [Cut("s1", "r1", 0, 10)]
 )
 POWER_FAILS = Situation(
-    _TEXT["run-shard-loses-power"],
-    _TEXT["power-fails"],
-    lambda at: [PowerLoss("s1", 30), Restart("s1", 35)],
+    *_TEXT.situation("power-fails"), lambda at: [PowerLoss("s1", 30), Restart("s1", 35)]
 )
 COPY_LOSES_POWER = replace(POWER_FAILS, faults=lambda at: [PowerLoss("s2", 56), Restart("s2", 58)])
-OVERLAP = Situation(
-    _TEXT["run-copies-overlap-one"],
-    _TEXT["overlap"],
-    lambda at: [Delay(30, "s1", "s2", 12, 4)],
-)
+OVERLAP = Situation(*_TEXT.situation("overlap"), lambda at: [Delay(30, "s1", "s2", 12, 4)])
 PARTLY_NEW = replace(
     LOST_ACK,
     faults=lambda at: [Cut("s1", "mv", 0, 110), Cut("s2", "s1", 45, 40), Cut("s1", "s2", 80, 30)],
@@ -190,31 +184,23 @@ OLD_MAP = replace(
     HANDS_OVER[4], faults=lambda at: [Cut("map", "r1", 10), Delay(50, "map", "s1", 0, 1)]
 )
 FORGOTTEN_MAP = Situation(
-    _TEXT["run-old-owner-restarts"],
-    _TEXT["forgotten-map"],
+    *_TEXT.situation("forgotten-map"),
     lambda at: [Cut("map", "r1", 10), Cut("map", "s1", 44), Crash("s1", 44), Restart("s1", 45)],
 )
-DURING_HANDOVER = Situation(_TEXT["run-write-arrives-during"], _TEXT["during-handover"])
+DURING_HANDOVER = Situation(*_TEXT.situation("during-handover"))
 SLOW_ASSIGN = Situation(
-    _TEXT["run-map-repeated-during"],
-    _TEXT["slow-assign"],
+    *_TEXT.situation("slow-assign"),
     lambda at: [Delay(40, "mv", "map", 36, 30)],
     setting=_small((2, 60), (12,), 140),
 )
-LOST_COPY = Situation(
-    _TEXT["run-rebalancer-messages-lost"],
-    _TEXT["lost-copy"],
-    lambda at: [Cut("mv", "s1", 15, 15)],
-)
+LOST_COPY = Situation(*_TEXT.situation("lost-copy"), lambda at: [Cut("mv", "s1", 15, 15)])
 LATE_FREEZE = Situation(
-    _TEXT["run-freeze-arrives-two"],
-    _TEXT["late-freeze"],
+    *_TEXT.situation("late-freeze"),
     lambda at: [Delay(110, "mv", "s1", 28, 3), Cut("s1", "mv", 140, 12)],
 )
-ONE_MOVE = Situation(_TEXT["run-no-faults"], _TEXT["one-move"])
+ONE_MOVE = Situation(*_TEXT.situation("one-move"))
 REPEATED_ACK = Situation(
-    _TEXT["run-two-copies-under"],
-    _TEXT["repeated-ack"],
+    *_TEXT.situation("repeated-ack"),
     lambda at: [Delay(10, "s1", "s2", 31, 30)],
     setting=replace(BUSY_MOVE, cluster=_two_copies),
 )

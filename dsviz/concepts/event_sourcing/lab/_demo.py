@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.concepts.event_sourcing.lab._cluster import App, cluster
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import (
     Benchmark,
     Demo,
@@ -15,7 +15,6 @@ from dsviz.narration import arrives, in_flight
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
@@ -23,7 +22,7 @@ def _race(classes: Classes) -> Scenario:
     work = (Op("withdraw", "a", 2000, "h1", 2), Op("withdraw", "a", 1500, "h2", 3))
     made = cluster(classes, 1, 0)
     nodes = {**made.nodes, "app": App(operations=work, timeout=300.0)}
-    return replace(made, name=_TEXT["run-finished-bank"], nodes=nodes, duration=30)
+    return replace(made, name="The finished bank", nodes=nodes, duration=30)
 
 
 def _many_customers(classes: Classes) -> Scenario:

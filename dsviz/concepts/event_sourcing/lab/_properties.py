@@ -19,7 +19,6 @@ from dsviz.concepts.event_sourcing.lab._cluster import (
     SMALL,
     request_id,
 )
-from dsviz.content._wording import feedback_text
 from dsviz.dives._parts.event_sourcing.nodes import Event
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.deeds import SENT
@@ -27,8 +26,6 @@ from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 class Added(NamedTuple):
@@ -67,7 +64,7 @@ def _price(at: float) -> int:
     return PRICES[at >= RAISED]
 
 
-@labeled(_TEXT["label-events-complete"])
+@labeled("events are complete")
 def events_say_all(trace: Trace) -> Verdict:
     """Check that events have the fields that were agreed on, and the price of their time."""
     name, asked = "events say all", {request_id(op): op for op in trace.history()}
@@ -97,10 +94,10 @@ def events_say_all(trace: Trace) -> Verdict:
         if kind == "withdrawn" and one.event["fee"] not in fees:
             cost = f"has the fee {one.event['fee']}, but the fee on arrival was {min(fees)}"
             return broken(name, trace, f"{one} {cost}", op)
-    return Verdict(name, "ok", _TEXT["ok-every-event-complete"])
+    return Verdict(name, "ok", "Every event was complete.")
 
 
-@labeled(_TEXT["label-no-account-below"])
+@labeled("no account is below zero")
 def no_debts(trace: Trace) -> Verdict:
     """Check that no account is ever below zero."""
     balance = {account: balance_before(account) for account in (*ACCOUNTS, NEW, SMALL)}
@@ -110,10 +107,10 @@ def no_debts(trace: Trace) -> Verdict:
         if balance[one.account] < 0:
             said = f"{one} leaves it at {balance[one.account]}"
             return broken("no debts", trace, said, asked[one.event["request"]])
-    return Verdict("no debts", "ok", _TEXT["ok-no-account-below"])
+    return Verdict("no debts", "ok", "No account was below zero.")
 
 
-@labeled(_TEXT["label-answers-match-events"])
+@labeled("answers match the events")
 def told_what_happened(trace: Trace) -> Verdict:
     """Check that an accepted request has one event, and a rejected one has none."""
     name, there = "told what happened", [one.event["request"] for one in added(trace)]
@@ -124,7 +121,7 @@ def told_what_happened(trace: Trace) -> Verdict:
         told = {"ok": "answered ok", "fail": "rejected"}.get(op.status, "asked for once")
         times = {0: "not", 1: "once"}.get(count, f"{count} times")
         return broken(name, trace, f"{request_id(op)} was {told}, and is {times} in the events", op)
-    return Verdict(name, "ok", _TEXT["ok-every-answer-matched"])
+    return Verdict(name, "ok", "Every answer matched the events.")
 
 
 def balances_during(op: Operation, events: list[Added]) -> list[int]:
@@ -150,7 +147,7 @@ def balances_are_true(trace: Trace) -> Verdict:
         ):
             said = f"{request_id(op)} was rejected at {op.return_ms:,.0f} ms"
             return broken(name, trace, f"{said}, and {op.key} had {min(had)}", op)
-    return Verdict(name, "ok", _TEXT["ok-each-balance-events"])
+    return Verdict(name, "ok", "Each balance was that of the events.")
 
 
 def _mails(trace: Trace) -> list[list[str]]:
@@ -169,7 +166,7 @@ def _mails(trace: Trace) -> list[list[str]]:
     return mails
 
 
-@labeled(_TEXT["label-one-email-per"])
+@labeled("one email per event")
 def one_mail_each(trace: Trace) -> Verdict:
     """Check that customers get one mail for each event, and none for old ones."""
     name, mails = "one mail for each event", _mails(trace)
@@ -188,13 +185,13 @@ def one_mail_each(trace: Trace) -> Verdict:
             sent = [e.time for e in trace.select("log", "post") if e.data.split()[0] == str(place)]
             return Verdict(name, "violated", said, max(sent, default=trace.duration))
     if any(int(number) <= len(OLD) for number, _ in mails):
-        return Verdict(name, "violated", _TEXT["failed-customer-got-email"], trace.duration)
+        return Verdict(name, "violated", "a customer got an email for an old event", trace.duration)
     if any(int(number) > len(OLD) + len(added(trace)) for number, _ in mails):
-        return Verdict(name, "violated", _TEXT["failed-customer-got-email-no"], trace.duration)
-    return Verdict(name, "ok", _TEXT["ok-there-one-mail"])
+        return Verdict(name, "violated", "a customer got an email for no event", trace.duration)
+    return Verdict(name, "ok", "There was one mail for each event.")
 
 
-@labeled(_TEXT["label-requests-answered-after"])
+@labeled("requests are answered after recovery")
 def goes_on(trace: Trace) -> Verdict:
     """Check that what is asked when nothing goes wrong any more is answered."""
     since = last_fault(trace)
@@ -203,10 +200,10 @@ def goes_on(trace: Trace) -> Verdict:
         if since <= asked < trace.duration - SETTLED / 2 and op.status not in ("ok", "fail"):
             said = f"{request_id(op)}, sent at {asked:,.0f} ms, was not answered"
             return broken("goes on", trace, said, op)
-    return Verdict("goes on", "ok", _TEXT["ok-every-request-answered"])
+    return Verdict("goes on", "ok", "Every request was answered.")
 
 
-@labeled(_TEXT["label-snapshots-used"])
+@labeled("snapshots are used")
 def reads_little(trace: Trace) -> Verdict:
     """Check that a handler does not read a long history again and again."""
     loads = [event.data for event in trace.select("deliver", "store", "load")]
@@ -216,7 +213,7 @@ def reads_little(trace: Trace) -> Verdict:
             if len(whole) > 4:
                 said = f"{handler} has read the old events of {account} {len(whole)} times"
                 return Verdict("reads little", "violated", said, whole[4][0])
-    return Verdict("reads little", "ok", _TEXT["ok-snapshots-used"])
+    return Verdict("reads little", "ok", "Snapshots were used.")
 
 
 JUDGED = (
@@ -232,7 +229,7 @@ RULES = {
     "no debts": Rule(1),
     "told what happened": Rule(2),
     "balances are true": Rule(3),
-    "reads little": Rule(4, _TEXT["rule-4-reads-little"], cost=True),
+    "reads little": Rule(4, "Do you save snapshots, and start the replay from them?", cost=True),
     "events say all": Rule(5),
     "one mail for each event": Rule(6),
     "goes on": Rule(7),

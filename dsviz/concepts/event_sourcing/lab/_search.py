@@ -20,7 +20,6 @@ from dsviz.concepts.event_sourcing.lab._cluster import (
     cluster,
 )
 from dsviz.concepts.event_sourcing.lab._properties import JUDGED, balance_before, one_mail_each
-from dsviz.content._wording import feedback_text
 from dsviz.grading._search import (
     FaultModel,
     Links,
@@ -36,8 +35,6 @@ from dsviz.sim.faults import Cut, Duplicate, Loss
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 HANDLERS = ("h1", "h2")
 _FAULTS = ("Crash", "Pause")
@@ -142,7 +139,7 @@ def checkpoint_keeps_up(trace: Trace) -> Verdict:
             if position > durable + KNOWN:
                 but = f"but had synced nothing since email {durable}, and “post” remembers {KNOWN}"
                 return step.violates(name, f"requested email {position}", but)
-    return Verdict(name, "ok", _TEXT["checkpoint-kept-up"])
+    return Verdict(name, "ok", "The checkpoint kept up with the emails.")
 
 
 _MONEY = tuple(one for one in JUDGED if one is not one_mail_each)

@@ -16,76 +16,58 @@ _TEXT = feedback_text(__file__)
 # Each situation begins with a deposit, at every seed: it is a matter of single ms.
 RUNS = Setting(cluster, JUDGED, ("Handler", "Mailer"), {"Mailer": Tells}, begin=150.0, spread=1)
 
-CALM = Situation(
-    _TEXT["run-nothing-goes-wrong"],
-    _TEXT["calm"],
-)
+CALM = Situation(*_TEXT.situation("calm"))
 DECIDES = (
     CALM,
     Situation(
-        _TEXT["run-store-replies-lost"],
-        _TEXT["store-replies-lost"],
+        *_TEXT.situation("store-replies-lost"),
         lambda at, longer: [Cut("store", "h1", at, longer)],
         after=(20, 60, 110),
     ),
     Situation(
-        _TEXT["run-one-reply-from"],
-        _TEXT["one-reply-from-store-lost"],
+        *_TEXT.situation("one-reply-from-store-lost"),
         lambda at: [Cut("store", "h1", at + 7, 3), Cut("store", "h2", at + 7, 3)],
     ),
     Situation(
-        _TEXT["run-confirmation-withdrawal-gets"],
-        _TEXT["confirmation-withdrawal-gets-lost"],
-        lambda at: [Cut("store", "h1", 12, 10)],
+        *_TEXT.situation("confirmation-of-withdrawal-lost"), lambda at: [Cut("store", "h1", 12, 10)]
     ),
     Situation(
-        _TEXT["run-store-replies-delayed"],
-        _TEXT["store-replies-delayed"],
-        lambda at: [Delay(40, "store", "h2", at, 80)],
+        *_TEXT.situation("store-replies-delayed"), lambda at: [Delay(40, "store", "h2", at, 80)]
     ),
     Situation(
-        _TEXT["run-handler-crashes"],
-        _TEXT["handler-crashes"],
+        *_TEXT.situation("handler-crashes"),
         lambda at, later: [Crash("h1", at + later), Restart("h1", at + later + 5)],
         after=(7, 19),
     ),
     Situation(
-        _TEXT["run-handler-loses-power"],
-        _TEXT["handler-loses-power-snapshots"],
+        *_TEXT.situation("handler-loses-power-and-snapshots"),
         lambda at: [PowerLoss("h1", at + 120), Restart("h1", at + 125)],
     ),
     Situation(
-        _TEXT["run-fee-rises-while"],
-        _TEXT["fee-rises-while-append-flight"],
+        *_TEXT.situation("fee-rises-during-append"),
         lambda at: [Delay(40, "h1", "store", at + 95, 8)],
     ),
 )
 MAILS = (
     Situation(
-        _TEXT["run-mailer-loses-power"],
-        _TEXT["mailer-loses-power"],
+        *_TEXT.situation("mailer-loses-power"),
         lambda at, later: [PowerLoss("m", at + later), Restart("m", at + later + 10)],
         after=(0, 2, 4, 6, 8, 100),
     ),
     Situation(
-        _TEXT["run-mailer-cannot-reach"],
-        _TEXT["mailer-cannot-reach-email-provider"],
+        *_TEXT.situation("mailer-cannot-reach-email-provider"),
         lambda at: [Cut("m", "post", at, 50)],
     ),
     Situation(
-        _TEXT["run-email-provider-replies"],
-        _TEXT["email-provider-replies-delayed"],
+        *_TEXT.situation("email-provider-replies-delayed"),
         lambda at: [Delay(35, "post", "m", at, 60)],
     ),
     Situation(
-        _TEXT["run-fetched-events-delayed"],
-        _TEXT["fetched-events-delayed"],
-        lambda at: [Delay(35, "store", "m", at, 60)],
+        *_TEXT.situation("fetched-events-delayed"), lambda at: [Delay(35, "store", "m", at, 60)]
     ),
 )
 LATE_CONFIRMATION = Situation(
-    _TEXT["run-late-confirmation-arrives"],
-    _TEXT["late-confirmation"],
+    *_TEXT.situation("late-confirmation"),
     lambda at, later: [Delay(35, "post", "m", at, 60), Cut("m", "post", at + later, 40)],
     after=(30, 45),
 )
@@ -93,32 +75,16 @@ LATE_CONFIRMATION = Situation(
 ANSWERS = ("loaded", "appended", "conflict")
 STORE = ("append", *ANSWERS)
 
-MONEY = situations(
-    RUNS,
-    "the money is right",
-    3,
-    *DECIDES,
-    label=_TEXT["label-balances-correct"],
-)
+MONEY = situations(RUNS, "the money is right", 3, *DECIDES, label="balances are correct")
 ONCE = situations(
-    RUNS,
-    "one mail for each event",
-    1,
-    *MAILS,
-    LATE_CONFIRMATION,
-    label=_TEXT["label-one-email-per"],
+    RUNS, "one mail for each event", 1, *MAILS, LATE_CONFIRMATION, label="one email per event"
 )
 SNAPSHOTS = replace(RUNS, promises=(no_errors, reads_little))
 GRADED = (
     MONEY,
     ONCE,
-    situations(SNAPSHOTS, "reads little", 1, CALM, label=_TEXT["label-snapshots-used"]),
+    situations(SNAPSHOTS, "reads little", 1, CALM, label="snapshots are used"),
 )
 HIDDEN = hidden(
-    RUNS,
-    "mishaps by chance, hidden seeds",
-    3,
-    MONEY,
-    ONCE,
-    label=_TEXT["label-random-faults-hidden"],
+    RUNS, "mishaps by chance, hidden seeds", 3, MONEY, ONCE, label="random faults (hidden)"
 )

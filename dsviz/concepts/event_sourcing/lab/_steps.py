@@ -70,7 +70,7 @@ def all_are_answered(trace: Trace) -> Verdict:
     for op in trace.history():
         if op.status not in ("ok", "fail"):
             return broken(name, trace, f"{request_id(op)} was never answered", op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-request-answered"], label=label)
+    return Verdict(name, "ok", "Every request was answered.", label=label)
 
 
 _HANDLER_PROPERTIES = (no_errors, events_say_all, no_debts, told_what_happened, balances_are_true)
@@ -104,26 +104,19 @@ WITHDRAWAL = _commands(("withdraw", 40, "h1", 2), ("balance", 0, "h1", 45))
 LAST_MOMENT = _commands(("withdraw", 45, "h1", 240), ("balance", 0, "h1", 295))
 NEW_FEE = _commands(("withdraw", 10, "h1", 246), ("withdraw", 11, "h1", 262))
 
-BALANCE = Situation(_TEXT["run-no-faults"], _TEXT["balance"])
-ONE_AT_A_TIME = Situation(_TEXT["run-no-faults"], _TEXT["one-at-a-time"])
-TOO_MUCH = Situation(_TEXT["run-withdrawal-too-large"], _TEXT["too-much"])
-AT_ONCE = Situation(
-    _TEXT["run-two-commands-once"],
-    _TEXT["at-once"],
-)
-LOST_REPLY = Situation(
-    _TEXT["run-store-confirmation-lost"],
-    _TEXT["lost-reply"],
-    lambda at: [Cut("store", "h1", 9, 4)],
-)
+BALANCE = Situation(*_TEXT.situation("balance"))
+ONE_AT_A_TIME = Situation(*_TEXT.situation("one-at-a-time"))
+TOO_MUCH = Situation(*_TEXT.situation("too-much"))
+AT_ONCE = Situation(*_TEXT.situation("at-once"))
+LOST_REPLY = Situation(*_TEXT.situation("lost-reply"), lambda at: [Cut("store", "h1", 9, 4)])
 LATE_APPEND = replace(DECIDES[-1], faults=lambda at: [Delay(40, "h1", "store", 245, 4)])
-FEE_RISES = Situation(_TEXT["run-fee-rises"], _TEXT["fee-rises"], setting=NEW_FEE)
-LONG_STREAMS = Situation(_TEXT["run-no-faults"], _TEXT["long-streams"])
-THREE_EVENTS = Situation(_TEXT["run-no-faults"], _TEXT["three-events"])
+FEE_RISES = Situation(*_TEXT.situation("fee-rises"), setting=NEW_FEE)
+LONG_STREAMS = Situation(*_TEXT.situation("long-streams"))
+THREE_EVENTS = Situation(*_TEXT.situation("three-events"))
 LOST_MAIL = replace(MAILS[1], faults=lambda at: [Cut("m", "post", 20, 10)])
 POWER_FAILS = replace(
     MAILS[0],
-    advice=_TEXT["power-fails"],
+    advice=_TEXT.hint("power-fails"),
     faults=lambda at: [PowerLoss("m", 135), Restart("m", 140)],
     after=(),
 )

@@ -6,14 +6,13 @@ from dataclasses import replace
 
 from dsviz.concepts.eventual_consistency.lab._cluster import cluster
 from dsviz.concepts.eventual_consistency.lab._steps import add, family, read, remove
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives, in_flight
 from dsviz.sim.faults import Partition
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
@@ -23,9 +22,7 @@ def _changes_during_a_partition(classes: Classes) -> Scenario:
         "bob": (add("tea", "c", 44),),
     }
     faults = (Partition(("c",), ("a", "b"), 28, 30),)
-    return replace(
-        family(clients, 75, classes, 1, 0), name=_TEXT["run-finished-cart"], faults=faults
-    )
+    return replace(family(clients, 75, classes, 1, 0), name="The finished cart", faults=faults)
 
 
 def _requests(classes: Classes) -> Scenario:

@@ -13,10 +13,8 @@ from typing import Any, NamedTuple
 
 from dsviz.check.timeline import Saved, Step, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 WITHIN = 40  # ms within which a replica answers a request that it can answer
 
 NUMBERED = "each change gets the next number"
@@ -74,7 +72,7 @@ def replies_are_true(trace: Trace) -> Verdict:
         verdict = sites.overdue(step.time) or sites.follow(step)
         if verdict is not None:
             return replace(verdict, label=LABELS.get(verdict.check, verdict.label))
-    return Verdict(CART, "ok", _TEXT["ok-every-reply-matched"])
+    return Verdict(CART, "ok", "Every reply matched the changes that its replica had seen.")
 
 
 def _token(msg: Message, name: str) -> Token:

@@ -18,10 +18,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.eventual_consistency.lab import _invariants as invariants
 from dsviz.concepts.eventual_consistency.lab._cluster import SITES
 from dsviz.concepts.eventual_consistency.lab._invariants import Change, Token
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def follows_the_model(trace: Trace, vectors: bool = False, waits: bool = False) -> Verdict:
@@ -33,7 +30,7 @@ def follows_the_model(trace: Trace, vectors: bool = False, waits: bool = False) 
             if step.node in model.restarted and verdict.check != invariants.PROMPT:
                 return replace(verdict, check=invariants.RESTORED)
             return replace(verdict, label=invariants.LABELS.get(verdict.check, verdict.label))
-    passed = Verdict(invariants.NOT_LOST, "ok", _TEXT["ok-every-read-showed"])
+    passed = Verdict(invariants.NOT_LOST, "ok", "Every read showed its replica's changes.")
     return model.overdue(trace.duration) or passed
 
 
@@ -52,7 +49,7 @@ def tags_are_kept(trace: Trace) -> Verdict:
                 if change.data.kind == "add":
                     tags = [tag for tag in added if added[tag] == item]
                     if all(tag in makers for tag in tags):
-                        but = _TEXT["failed-but-did-not"]
+                        but = "but did not store it under any tag"
                         if tags:
                             but = f"but its tag {tags[-1]} was already used by {makers[tags[-1]]}"
                         return change.violates(invariants.NEW_TAG, f"added {item}", but)
@@ -63,7 +60,7 @@ def tags_are_kept(trace: Trace) -> Verdict:
                         return change.violates(invariants.TOMBSTONES, f"removed {item}", but)
             carts[step.node] = added
             makers = dict.fromkeys(added, step.node) | makers
-    return Verdict(invariants.NEW_TAG, "ok", _TEXT["ok-every-add-new"])
+    return Verdict(invariants.NEW_TAG, "ok", "Every add had a new tag.")
 
 
 class _Model:
@@ -83,7 +80,7 @@ class _Model:
             if now > step.time + invariants.WITHIN:
                 msg = self.open[number]
                 did = f"had all it needed to answer the {msg.kind} of {msg.src}"
-                verdict = step.violates(invariants.PROMPT, did, _TEXT["failed-but-did-not-answer"])
+                verdict = step.violates(invariants.PROMPT, did, "but did not answer")
                 return replace(verdict, label=invariants.LABELS[invariants.PROMPT])
         return None
 
@@ -98,7 +95,7 @@ class _Model:
         elif step.sends("ok"):
             if step.data.re not in self.open:
                 did = f"answered a request of {step.data.dst}"
-                return step.violates(invariants.ONCE, did, _TEXT["failed-second-time"])
+                return step.violates(invariants.ONCE, did, "for the second time")
             request = self.open.pop(step.data.re)
             self.ready.pop(request.id, None)
             check = self._read if request.kind == "read" else self._change

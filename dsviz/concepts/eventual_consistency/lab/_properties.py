@@ -6,14 +6,11 @@ from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.eventual_consistency.lab import _invariants as invariants
 from dsviz.concepts.eventual_consistency.lab._cluster import SETTLED
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def _ends(trace: Trace) -> list[Operation]:
@@ -22,7 +19,7 @@ def _ends(trace: Trace) -> list[Operation]:
     return [op for op in looks if op.status == "ok"]
 
 
-@labeled(_TEXT["label-replicas-converge"])
+@labeled("replicas converge")
 def sites_converge(trace: Trace) -> Verdict:
     """Check that all replicas show the same cart in the end."""
     name, ends = "sites converge", _ends(trace)
@@ -32,7 +29,7 @@ def sites_converge(trace: Trace) -> Verdict:
             one, other = ends[0].process[5:], look.process[5:]
             text = f"at the end of the run, {one} and {other} disagree about {differ[0]}"
             return broken(name, trace, text, ends[0], look)
-    return Verdict(name, "ok", _TEXT["ok-all-replicas-end"])
+    return Verdict(name, "ok", "All replicas end up with the same cart.")
 
 
 def nothing_is_lost_and_nothing_comes_back(trace: Trace) -> Verdict:
@@ -51,15 +48,15 @@ def nothing_is_lost_and_nothing_comes_back(trace: Trace) -> Verdict:
                 continue
             where = f"in the final cart at {look.process[5:]}"
             text = f"{item} was added but is not {where}" if late else f"{item} is {where}"
-            why = _TEXT["failed-although-removal-not"]
+            why = ", although the removal had not seen the second add"
             text += why if late and removed else "" if late else ", although it was removed"
             label = invariants.wrong_cart(missing=late, removed=removed)
             return broken(name, trace, text, done[-1], look, label=label)
     return Verdict(
         name,
         "ok",
-        _TEXT["ok-carts-hold-what"],
-        label=_TEXT["label-no-lost-or"],
+        "Carts hold what was added, and not what was removed.",
+        label="no lost or resurrected items",
     )
 
 
@@ -91,10 +88,10 @@ def clients_see_their_own(trace: Trace) -> Verdict:
             text = f"{who} had added {item}, and did not see it"
             text = f"{who} had removed {item}, and saw it" if there else text
             return broken(name, trace, f"{text} at {op.return_ms:,.0f} ms", last, op)
-    return Verdict(name, "ok", _TEXT["ok-every-client-saw"])
+    return Verdict(name, "ok", "Every client saw its own changes.")
 
 
-@labeled(_TEXT["label-replicas-answer"])
+@labeled("replicas answer")
 def sites_answer(trace: Trace) -> Verdict:
     """Check that every request is answered once the faults have ended."""
     name, since = "sites answer", last_fault(trace) + SETTLED
@@ -102,7 +99,7 @@ def sites_answer(trace: Trace) -> Verdict:
         if op.status != "ok" and since <= (op.call_ms or 0.0) <= trace.duration - 120:
             text = f"{op} at {op.call_ms:,.0f} ms got no answer, although all faults had ended"
             return broken(name, trace, text, op)
-    return Verdict(name, "ok", _TEXT["ok-every-request-answered"])
+    return Verdict(name, "ok", "Every request was answered.")
 
 
 PROMISES = (
@@ -114,38 +111,51 @@ PROMISES = (
     sites_answer,
 )
 RULES = {
-    invariants.NUMBERED: Rule(1, _TEXT["rule-1-each-change-gets"]),
-    invariants.NEW_TAG: Rule(1, _TEXT["rule-1-each-add-gets"]),
+    invariants.NUMBERED: Rule(
+        1, "Does every add and every removal count once, before its answer and after a restart?"
+    ),
+    invariants.NEW_TAG: Rule(
+        1, "Is every add stored, under a tag that no replica can ever make a second time?"
+    ),
     invariants.NOT_LOST: Rule(
         2,
-        _TEXT["rule-2-added-item-not"],
+        "Follow the item's tag in the player. Was it stored under a new tag, and where does it "
+        "disappear? From step 5 on, the vector must not count a change before the cart has it.",
     ),
     "sites converge": Rule(3),
     invariants.ADD_WINS: Rule(
         4,
-        _TEXT["rule-4-add-wins-over"],
+        "Follow the tag of the add that no removal had seen. Is that tag new, and does every "
+        "merge keep it? A tombstone cancels one tag, not an item.",
     ),
-    invariants.TOMBSTONES: Rule(5, _TEXT["rule-5-removal-leaves-tombstones"]),
+    invariants.TOMBSTONES: Rule(
+        5, "The other replicas learn of a removal only from its tombstones, one for each tag."
+    ),
     invariants.STAYS_REMOVED: Rule(
         5,
-        _TEXT["rule-5-removed-item-stays"],
+        "Follow the item's tags in the player. Does each get a tombstone and leave the cart, and "
+        "does every merge keep it out? From step 5 on, the vector must not count a change before "
+        "the cart has it.",
     ),
     invariants.MERGED: Rule(
         6,
-        _TEXT["rule-6-site-seen-what"],
+        "A merge may raise a count, but never lower it or add to it, because a state can be old "
+        "or repeated. A state also includes what its sender got from the third replica.",
     ),
-    invariants.WAITS: Rule(7, _TEXT["rule-7-read-waits-client"]),
+    invariants.WAITS: Rule(7, "Do you compare the token for every replica before you answer?"),
     "clients see what they did": Rule(7),
     invariants.PROMPT: Rule(
         8,
-        _TEXT["rule-8-site-answers-soon"],
+        "Does every request get to its answer? Only a read may wait, and only until a state "
+        "brings the changes that its token counts.",
     ),
-    invariants.ONCE: Rule(8, _TEXT["rule-8-request-answered-once"]),
+    invariants.ONCE: Rule(8, "Does a read leave the waiting list when it is answered?"),
     "sites answer": Rule(8),
-    invariants.SAVED: Rule(9, _TEXT["rule-9-change-saved-before"]),
+    invariants.SAVED: Rule(9, "If the power fails just after this reply, what is on the disk?"),
     invariants.RESTORED: Rule(
         9,
-        _TEXT["rule-9-restart-loses-nothing"],
+        "What had been written and synced when the power failed? Does the restart load the items, "
+        "the tombstones and the version vector?",
     ),
     "no errors": Rule(10),
     "comes to rest": Rule(10),

@@ -15,9 +15,9 @@ _TEXT = feedback_text(__file__)
 RUNS = Setting(cluster, PROMISES, ("Cart",))
 CROWDED = replace(RUNS, cluster=crowded)
 
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 STATE = ("state",)  # clients send each request once
-CROWD = Situation(_TEXT["run-clients-change-same"], "", setting=CROWDED)
+CROWD = Situation(_TEXT.name("crowd"), "", setting=CROWDED)
 
 
 MERGES = situations(
@@ -26,19 +26,14 @@ MERGES = situations(
     3,
     CALM,
     Situation(
-        _TEXT["run-replica-partitioned"],
-        _TEXT["replica-partitioned"],
-        lambda at: [Partition(("c",), ("a", "b"), at, 170)],
+        *_TEXT.situation("replica-partitioned"), lambda at: [Partition(("c",), ("a", "b"), at, 170)]
     ),
     Situation(
-        _TEXT["run-stale-state-arrives"],
-        _TEXT["stale-state-arrives-late"],
+        *_TEXT.situation("stale-state-arrives-late"),
         lambda at: [Delay(70, "a", "b", at, 60), Delay(45, "b", "c", at + 20, 90)],
     ),
     Situation(
-        _TEXT["run-two-replicas-communicate"],
-        _TEXT["two-replicas-communicate-only-through"],
-        lambda at: [Partition(("a",), ("c",), at - 100, 250)],
+        *_TEXT.situation("indirect-gossip"), lambda at: [Partition(("a",), ("c",), at - 100, 250)]
     ),
     CROWD,
 )
@@ -47,23 +42,21 @@ LASTS = situations(
     "a site loses power",
     2,
     Situation(
-        _TEXT["run-replica-loses-power"],
-        _TEXT["replica-loses-power-restarts"],
+        *_TEXT.situation("replica-loses-power-and-restarts"),
         lambda at, later: [PowerLoss("a", at + later), Restart("a", at + later + 15)],
         after=tuple(range(0, 60, 12)),
     ),
     Situation(
-        _TEXT["run-all-replicas-lose"],
-        _TEXT["all-replicas-lose-power"],
+        *_TEXT.situation("all-replicas-lose-power"),
         lambda at, later: [
             PowerLoss(SITES, at + later),
             *(Restart(site, at + later + 15) for site in SITES),
         ],
         after=(0, 24, 48),
     ),
-    label=_TEXT["label-replica-loses-power"],
+    label="a replica loses power",
 )
 GRADED = (MERGES, LASTS)
 HIDDEN = hidden(
-    RUNS, "mishaps by chance, hidden seeds", 3, *GRADED, label=_TEXT["label-random-faults-hidden"]
+    RUNS, "mishaps by chance, hidden seeds", 3, *GRADED, label="random faults, hidden seeds"
 )

@@ -51,7 +51,7 @@ def _run(name: str, *faults: Fault, until: float = 0, **clients: tuple[Op, ...])
     """Return a situation that by default leaves time for its last request to be overdue."""
     last = max(op.at or 0 for work in clients.values() for op in work)
     setting = replace(RUNS, cluster=partial(family, clients, until or last + 65))
-    advice = _TEXT["no-faults"]
+    advice = _TEXT.hint("follow-the-tags")
     return Situation(name, advice, lambda at: faults, setting=setting)
 
 
@@ -65,26 +65,26 @@ def _blackout(sites: tuple[str, ...], at: float) -> tuple[Fault, ...]:
 
 ADDING = (
     _run(
-        _TEXT["run-no-faults"],
+        _TEXT.name("no-faults"),
         alice=(add("milk", "a", 2), add("tea", "a", 8), read("a", 14)),
         bob=(add("jam", "b", 25),),
     ),
-    _run(_TEXT["run-item-added-twice"], alice=(add("milk", "a", 2), add("milk", "a", 25))),
+    _run(_TEXT.name("item-added-twice"), alice=(add("milk", "a", 2), add("milk", "a", 25))),
 )
 MERGING = (
     _run(
-        _TEXT["run-two-clients-add"],
+        _TEXT.name("concurrent-adds"),
         alice=(add("milk", "a", 2), read("a", 32)),
         bob=(add("tea", "b", 8), read("b", 26)),
     ),
     _run(
-        _TEXT["run-replica-partitioned"],
+        _TEXT.name("replica-partitioned-in-step"),
         _apart("c", 1, 50),
         alice=(add("milk", "a", 2), add("jam", "a", 25), read("a", 66)),
         bob=(add("tea", "c", 8), read("c", 66)),
     ),
     _run(
-        _TEXT["run-two-replicas-communicate"],
+        _TEXT.name("indirect-gossip-in-step"),
         Partition(("a",), ("c",), 1, 200),
         alice=(add("milk", "a", 2),),
         bob=(read("c", 46),),
@@ -93,7 +93,7 @@ MERGING = (
 # The merge does not know about tombstones yet, so no gossip may bring a removed tag back.
 REMOVING = (
     _run(
-        _TEXT["run-item-removed-partitioned"],
+        _TEXT.name("partitioned-removal"),
         _apart("a", 1, 200),
         alice=(
             add("milk", "a", 2),
@@ -104,7 +104,7 @@ REMOVING = (
         ),
     ),
     _run(
-        _TEXT["run-item-removed-twice"],
+        _TEXT.name("item-removed-twice-and-added-again"),
         _apart("a", 1, 200),
         alice=(
             add("milk", "a", 2),
@@ -115,7 +115,7 @@ REMOVING = (
         ),
     ),
     _run(
-        _TEXT["run-item-added-another"],
+        _TEXT.name("remove-remote-item"),
         _apart("a", 25, 200),
         alice=(add("milk", "a", 8), remove("milk", "a", 45), read("a", 52)),
         bob=(add("milk", "b", 2),),
@@ -124,17 +124,17 @@ REMOVING = (
 GROCERIES = ("milk", "tea", "jam", "eggs")
 BURYING = (
     _run(
-        _TEXT["run-gossip-crosses-removal"],
+        _TEXT.name("gossip-crosses-removal"),
         alice=(add("milk", "a", 2), remove("milk", "a", 25), read("a", 46)),
         bob=(read("b", 52),),
     ),
     _run(
-        _TEXT["run-add-concurrent-removal"],
+        _TEXT.name("add-concurrent-with-removal"),
         alice=(add("milk", "a", 2), remove("milk", "a", 25), read("a", 46), read("a", 66)),
         bob=(add("milk", "b", 28), read("b", 46), read("c", 66)),
     ),
     _run(
-        _TEXT["run-stale-state-arrives"],
+        _TEXT.name("stale-state-arrives-late-in-step"),
         Delay(50, "c", "b", 35, 10),
         alice=(
             *(add(item, "a", 1 + 4.5 * i) for i, item in enumerate(GROCERIES)),
@@ -143,16 +143,16 @@ BURYING = (
         bob=(read("b", 46), read("b", 93)),
     ),
     _run(
-        _TEXT["run-removal-travels-through"],
+        _TEXT.name("indirect-removal"),
         Partition(("a",), ("c",), 23, 200),
         alice=(add("milk", "a", 2), add("tea", "a", 8), remove("milk", "a", 25), read("a", 66)),
         bob=(remove("tea", "c", 28), read("b", 46), read("c", 66)),
     ),
 )
 COUNTING = (
-    _run(_TEXT["run-change-gossiped"], alice=(add("milk", "a", 2),), bob=(read("b", 26),)),
+    _run(_TEXT.name("change-gossiped"), alice=(add("milk", "a", 2),), bob=(read("b", 26),)),
     _run(
-        _TEXT["run-states-late-duplicated"],
+        _TEXT.name("states-late-and-duplicated"),
         Delay(50, "a", "b", 15, 10),
         Duplicate(1.0, "a", "c", 1, 100),
         alice=(add("milk", "a", 2), add("tea", "a", 25), remove("milk", "a", 45)),
@@ -161,42 +161,42 @@ COUNTING = (
     MERGING[2],
 )
 WAITING = (
-    _run(_TEXT["run-client-reads-another"], alice=(add("milk", "a", 2), read("b", 8))),
+    _run(_TEXT.name("client-reads-at-another-replica"), alice=(add("milk", "a", 2), read("b", 8))),
     _run(
-        _TEXT["run-replica-other-changes"],
+        _TEXT.name("replica-other-changes-than-client"),
         _apart("a", 1, 50),
         alice=(add("milk", "a", 2), read("b", 26)),
         bob=(add("tea", "b", 2), add("jam", "b", 8), read("b", 30)),
         until=130,
     ),
     _run(
-        _TEXT["run-two-reads-wait"],
+        _TEXT.name("two-waiting-reads"),
         _apart("b", 25, 200),
         alice=(add("milk", "a", 2), read("b", 14)),
         bob=(add("tea", "a", 2), read("b", 14)),
     ),
     _run(
-        _TEXT["run-client-changed-cart"],
+        _TEXT.name("session-spans-replicas"),
         _apart("c", 1, 50),
         alice=(add("milk", "a", 2), add("tea", "c", 8), read("b", 14)),
         until=130,
     ),
-    _run(_TEXT["run-new-client-reads"], bob=(read("b", 2),)),
+    _run(_TEXT.name("empty-token"), bob=(read("b", 2),)),
     _run(
-        _TEXT["run-no-gossip-arrives"],
+        _TEXT.name("no-gossip-arrives"),
         _apart("a", 1, 200),
         alice=(add("milk", "a", 2), read("a", 8)),
     ),
 )
 RESTARTING = (
     _run(
-        _TEXT["run-all-replicas-lose"],
+        _TEXT.name("all-replicas-lose-power-in-step"),
         *_blackout(SITES, 47),
         alice=(add("milk", "a", 2),),
         bob=(read("a", 55), add("tea", "a", 62)),
     ),
     _run(
-        _TEXT["run-replica-loses-power-before"],
+        _TEXT.name("power-loss-after-removal"),
         *(Cut("a", other, 25, 200) for other in ("b", "c")),
         *_blackout(("a",), 67),
         alice=(add("milk", "a", 2), add("tea", "a", 8), remove("milk", "a", 26)),
@@ -205,13 +205,13 @@ RESTARTING = (
 )
 SAVING = (
     _run(
-        _TEXT["run-power-fails-just"],
+        _TEXT.name("power-fails-just-after-add"),
         *_blackout(("a",), 10),
         alice=(add("milk", "a", 2),),
         bob=(read("a", 24),),
     ),
     _run(
-        _TEXT["run-power-fails-just-after"],
+        _TEXT.name("power-fails-just-after-removal"),
         *_blackout(("a",), 33),
         alice=(add("milk", "a", 2), remove("milk", "a", 25), read("a", 46)),
     ),

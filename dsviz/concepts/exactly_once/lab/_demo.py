@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.concepts.exactly_once.lab._cluster import cluster
 from dsviz.concepts.exactly_once.lab._steps import two_results
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import (
     Benchmark,
     Demo,
@@ -16,13 +16,12 @@ from dsviz.narration import answered, in_flight
 from dsviz.sim.faults import Crash
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _crashing_worker(classes: Classes) -> Scenario:
     made = two_results(classes, 1, 0, reads=(26,))
-    return replace(made, name=_TEXT["run-finished-system"], faults=(Crash("p1", 21),))
+    return replace(made, name="The finished system", faults=(Crash("p1", 21),))
 
 
 def _transactions(classes: Classes) -> Scenario:

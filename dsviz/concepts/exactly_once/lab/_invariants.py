@@ -10,10 +10,8 @@ from typing import Any
 
 from dsviz.check.timeline import Step, with_last_save
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 LOGS = ("o1", "o2")
 STAND_IN = "stand-in coordinator"  # its role in a trace
 TOLD_WITHIN = 300  # ms
@@ -58,7 +56,7 @@ class Coordinator:
         if first.data.dst != step.data.dst:
             return step.violates(ONE_OPEN, did, f"although {first.data.dst} already had it")
         if first is step and saved < self.begins.get(step.data.re, 0.0):
-            return step.violates(DECISION_SAVED, did, _TEXT["failed-before-epoch-disk"])
+            return step.violates(DECISION_SAVED, did, "before that epoch was on its disk")
         return None
 
     def _announces(self, step: Step, epoch: Any, saved: float) -> Verdict | None:
@@ -71,11 +69,13 @@ class Coordinator:
             opened = self.begun[epoch].time if epoch in self.begun else 0.0
             ended = self.ends.get(epoch, inf)
             if commit and ended == inf:
-                return step.violates(ONE_OPEN, did, _TEXT["failed-although-worker-not"])
+                return step.violates(ONE_OPEN, did, "although its worker had not sent “end_txn”")
             if commit and any(opened < other.time < ended for other in self.begun.values()):
-                return step.violates(ONE_OPEN, did, _TEXT["failed-although-another-one"])
+                return step.violates(
+                    ONE_OPEN, did, "although another one began before its “end_txn”"
+                )
             if saved < (ended if commit else opened):
-                return step.violates(DECISION_SAVED, did, _TEXT["failed-before-decision-disk"])
+                return step.violates(DECISION_SAVED, did, "before that decision was on its disk")
         missing = [log for log in LOGS if (epoch, log) not in self.marked]
         if step.sends("ended") and missing:
             return step.violates(ENDED, did, f"before {missing[0]} had said “marked”")
@@ -109,14 +109,14 @@ class Log:
         did = f"answered “{step.data.kind}” for epoch {epoch}"
         if step.sends("fenced"):
             wrong = not self._is(epoch, False)
-            return step.violates(FENCED, did, _TEXT["failed-but-knew-no"]) if wrong else None
+            return step.violates(FENCED, did, "but knew of no abort") if wrong else None
         asked, told = (self.writes, self.written)
         if step.sends("marked"):
             asked, told = (self.marks, self.marked)
         elif self._is(epoch, False) and self.marked.get(epoch, inf) < step.time:
-            return step.violates(FENCED, did, _TEXT["failed-after-marked-epoch"])
+            return step.violates(FENCED, did, "after it had marked that epoch as aborted")
         if epoch in asked and saved < asked[epoch].time:
-            return step.violates(LOG_SAVED, did, _TEXT["failed-before-disk"])
+            return step.violates(LOG_SAVED, did, "before that was on its disk")
         told.setdefault(epoch, step.time)
         return None
 
@@ -124,9 +124,9 @@ class Log:
         committed = {e: one.data.value for e, one in self.writes.items() if self._is(e, True)}
         for value in values:
             if value not in committed.values():
-                return step.violates(VISIBLE, f"showed {value}", _TEXT["failed-but-knew-no-commit"])
+                return step.violates(VISIBLE, f"showed {value}", "but knew of no commit for it")
             if values.count(value) > 1:
-                return step.violates(VISIBLE, f"showed {value} twice", _TEXT["failed-one-answer"])
+                return step.violates(VISIBLE, f"showed {value} twice", "in one answer")
         ordered = [value for _, value in sorted(committed.items()) if value in values]
         if ordered != list(values):
             return step.violates(VISIBLE, f"showed {list(values)}", f"but the order is {ordered}")
@@ -139,7 +139,7 @@ class Log:
                 but = f"although the result of epoch {ahead[0]} before it was undecided"
                 return step.violates(VISIBLE, f"showed {value}", but)
             if value not in values and all(other > epoch for other in unsaved):
-                but = _TEXT["failed-although-marked-result"]
+                but = "although it had marked that result and all earlier ones"
                 return step.violates(VISIBLE, f"did not show {value}", but)
         return None
 
@@ -165,4 +165,4 @@ def follows_the_protocol(trace: Trace, ignored: Collection[str] = ()) -> Verdict
         missing = [log for log in LOGS if epoch not in logs[log].marks]
         if missing and step.time + TOLD_WITHIN < trace.duration:
             return step.violates(TOLD, f"decided epoch {epoch}", f"but {missing[0]} never got it")
-    return Verdict("follows the protocol", "ok", _TEXT["ok-every-message-followed"])
+    return Verdict("follows the protocol", "ok", "Every message followed the rules.")

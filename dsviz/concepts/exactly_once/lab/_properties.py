@@ -5,15 +5,12 @@ from __future__ import annotations
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.exactly_once.lab import _invariants as invariants
 from dsviz.concepts.exactly_once.lab._cluster import WITHIN
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import (
     Rule,
     promises,
 )
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def all_or_nothing(trace: Trace) -> Verdict:
@@ -27,26 +24,26 @@ def all_or_nothing(trace: Trace) -> Verdict:
                 if value not in other[-1].result:
                     said = f"at the end of the run, {value} is in {has} but not in {lacks}"
                     return broken(name, trace, said, one[-1], other[-1])
-    return Verdict(name, "ok", _TEXT["ok-both-partitions-same"])
+    return Verdict(name, "ok", "Both partitions have the same results.")
 
 
 NO_ERRORS, *LOG_PROMISES = promises.log(WITHIN)
 OUTCOME = (*LOG_PROMISES[:-1], all_or_nothing, LOG_PROMISES[-1])
 RULES = {
     invariants.ONE_OPEN: Rule(5),
-    invariants.FINAL: Rule(4, _TEXT["rule-4-decision-never-changes"]),
-    invariants.DECISION_SAVED: Rule(4, _TEXT["rule-4-coordinator-saves-before"]),
-    invariants.ENDED: Rule(6, _TEXT["rule-6-commit-waits-both"]),
-    invariants.TOLD: Rule(7, _TEXT["rule-7-both-partitions-receive"]),
+    invariants.FINAL: Rule(4, "Do you check whether this epoch already has a decision?"),
+    invariants.DECISION_SAVED: Rule(4, "If the power fails right now, what is on the disk?"),
+    invariants.ENDED: Rule(6, "Have both partitions confirmed the marker for this epoch?"),
+    invariants.TOLD: Rule(7, "Do you resend unconfirmed markers, even after a restart?"),
     "all or nothing": Rule(7),
-    invariants.LOG_SAVED: Rule(1, _TEXT["rule-4-coordinator-saves-before"]),
-    invariants.FENCED: Rule(3, _TEXT["rule-3-partition-fences-exactly"]),
+    invariants.LOG_SAVED: Rule(1, "If the power fails right now, what is on the disk?"),
+    invariants.FENCED: Rule(3, "An epoch is committed, aborted or undecided. Which is this one?"),
     invariants.VISIBLE: Rule(2),
     "acked records survive": Rule(2),
     "no record twice": Rule(2),
     "what was read stays": Rule(2),
     "failed means absent": Rule(2),
-    "goes on": Rule(8, _TEXT["rule-8-goes"]),
+    "goes on": Rule(8, "Which answer is the worker waiting for, and who should send it?"),
     "no errors": Rule(9),
     "comes to rest": Rule(9),
 }

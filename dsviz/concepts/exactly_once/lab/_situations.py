@@ -33,62 +33,46 @@ RUNS = Setting(
 DURING = (63, 69, 74)
 
 SEES = (
-    Situation(_TEXT["run-no-faults"], _TEXT["no-faults"]),
+    Situation(*_TEXT.situation("no-faults")),
     Situation(
-        _TEXT["run-worker-crashes-during"],
-        _TEXT["worker-crashes-during-transaction"],
+        *_TEXT.situation("worker-crashes-during-transaction"),
         lambda at, later: [Crash("p2", at + later), Restart("p2", at + 150)],
         after=DURING[1:2],
     ),
     Situation(
-        _TEXT["run-worker-pauses-writes"],
-        _TEXT["worker-pauses-then-writes-late"],
+        *_TEXT.situation("worker-pauses-and-then-writes-late"),
         lambda at, later: [Pause("p2", at + later, 100)],
         after=DURING[:2],
     ),
     Situation(
-        _TEXT["run-partition-replies-lost"],
-        _TEXT["partition-replies-lost"],
+        *_TEXT.situation("partition-replies-lost"),
         lambda at, later: [Cut("o1", "p2", at + later, 12)],
         after=DURING[1:2],
     ),
     Situation(
-        _TEXT["run-partition-restarts-before"],
-        _TEXT["partition-restarts-before-worker-retry"],
+        *_TEXT.situation("restart-before-retry-in-step"),
         lambda at: [Cut("o1", "p2", at + 60, 20), Crash("o1", at + 74), Restart("o1", at + 76)],
     ),
     Situation(
-        _TEXT["run-partition-gets-two"],
-        _TEXT["partition-gets-two-markers-out"],
+        *_TEXT.situation("partition-two-markers-out-of-order"),
         lambda at, later: [Cut("ctl", "o1", at + 46, later - 46)],
         after=(120, 124, 128, 132),
     ),
     Situation(
-        _TEXT["run-partition-loses-power"],
-        _TEXT["partition-loses-power"],
+        *_TEXT.situation("partition-loses-power"),
         lambda at, later: [PowerLoss("o2", at + later), Restart("o2", at + later + 20)],
         after=DURING,
     ),
 )
 DECIDES = (
     Situation(
-        _TEXT["run-coordinator-replies-lost"],
-        _TEXT["coordinator-replies-lost"],
+        *_TEXT.situation("coordinator-replies-lost"),
         lambda at: [Cut("ctl", "p1", at, 70), Cut("ctl", "p2", at, 70)],
     ),
+    Situation(*_TEXT.situation("marker-delayed"), lambda at: [Delay(70, "ctl", "o2", at, 200)]),
+    Situation(*_TEXT.situation("marker-lost"), lambda at: [Cut("ctl", "o2", at, 70)]),
     Situation(
-        _TEXT["run-marker-delayed"],
-        _TEXT["marker-delayed"],
-        lambda at: [Delay(70, "ctl", "o2", at, 200)],
-    ),
-    Situation(
-        _TEXT["run-marker-lost"],
-        _TEXT["marker-lost"],
-        lambda at: [Cut("ctl", "o2", at, 70)],
-    ),
-    Situation(
-        _TEXT["run-commit-request-arrives"],
-        _TEXT["commit-request-arrives-late"],
+        *_TEXT.situation("commit-request-arrives-late"),
         lambda at, later: [
             Delay(55, "p2", "ctl", at + later, 12),
             Cut("p1", "o2", at + later, 130),
@@ -100,14 +84,12 @@ DECIDES = (
 )
 REMEMBERS = (
     Situation(
-        _TEXT["run-coordinator-loses-power"],
-        _TEXT["coordinator-loses-power"],
+        *_TEXT.situation("coordinator-loses-power"),
         lambda at, later: [PowerLoss("ctl", at + later), Restart("ctl", at + later + 25)],
         after=DURING,
     ),
     Situation(
-        _TEXT["run-marker-lost-coordinator"],
-        _TEXT["marker-lost-coordinator-loses-power"],
+        *_TEXT.situation("lost-marker-and-power"),
         lambda at: [
             Cut("ctl", "o2", at, 120),
             PowerLoss("ctl", at + 100),
@@ -115,8 +97,7 @@ REMEMBERS = (
         ],
     ),
     Situation(
-        _TEXT["run-worker-coordinator-fail"],
-        _TEXT["worker-coordinator-fail-during-transaction"],
+        *_TEXT.situation("worker-and-coordinator-fail"),
         lambda at, later: [
             Cut("p2", "o2", at, 150),
             Crash("p2", at + later),
@@ -127,8 +108,7 @@ REMEMBERS = (
         after=DURING[1:2],
     ),
     Situation(
-        _TEXT["run-partition-misses-abort"],
-        _TEXT["partition-misses-abort-coordinator-crashes"],
+        *_TEXT.situation("missed-abort"),
         lambda at: [
             Pause("p2", at + 69, 100),
             Cut("ctl", "o2", at + 110, 30),
@@ -162,5 +142,5 @@ STAYS = situations(RUNS, "a decision that stays", 1, *REMEMBERS, AIMED, label=DU
 GRADED = (SEEN, ONE, STAYS)
 HIDDEN = hidden(
     RUNS, "mishaps of all kinds, hidden seeds", 3, *GRADED,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds"
 )  # fmt: skip

@@ -52,7 +52,7 @@ def results_are_committed(trace: Trace) -> Verdict:
         if op.value in WORKER_OF and op.status != "ok" and WORKER_OF[op.value] not in crashed:
             said = f"{WORKER_OF[op.value]} got {op.value} at {op.call_ms:,.0f} ms, but no “ended”"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-result-committed"], label=label)
+    return Verdict(name, "ok", "Every result was committed.", label=label)
 
 
 def _small(*ignored: str, reads: tuple[int, ...] = ()) -> Setting:
@@ -76,65 +76,34 @@ def _coordinator(name: str) -> dict[str, str]:
 WATCHED = _small(reads=(24, 46, 60))
 EARLY = _small(invariants.ENDED)
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 POWER_FAILS = Situation(
-    _TEXT["run-partition-loses-power"],
-    _TEXT["power-fails"],
-    lambda at: [PowerLoss("o1", 32), Restart("o1", 35)],
+    *_TEXT.situation("power-fails"), lambda at: [PowerLoss("o1", 32), Restart("o1", 35)]
 )
-LOST_REPLY = Situation(
-    _TEXT["run-partition-reply-lost"],
-    _TEXT["lost-reply"],
-    lambda at: [Cut("o1", "p1", 15, 10)],
-)
+LOST_REPLY = Situation(*_TEXT.situation("lost-reply"), lambda at: [Cut("o1", "p1", 15, 10)])
 RESTART_BEFORE_RETRY = Situation(
-    _TEXT["run-partition-restarts-before"],
-    _TEXT["restart-before-retry"],
+    *_TEXT.situation("restart-before-retry"),
     lambda at: [Cut("o1", "p1", 15, 10), Crash("o1", 24), Restart("o1", 26)],
 )
 WORKER_CRASHES = Situation(
-    _TEXT["run-worker-crashes-during"],
-    _TEXT["worker-crashes"],
-    lambda at: [Crash("p1", 20), Restart("p1", 60)],
+    *_TEXT.situation("worker-crashes"), lambda at: [Crash("p1", 20), Restart("p1", 60)]
 )
 FORGETS_MARKER = Situation(
-    _TEXT["run-partition-loses-power-after"],
-    _TEXT["forgets-marker"],
-    lambda at: [PowerLoss("o1", 57.5), Restart("o1", 58)],
+    *_TEXT.situation("forgets-marker"), lambda at: [PowerLoss("o1", 57.5), Restart("o1", 58)]
 )
-OUT_OF_ORDER = Situation(
-    _TEXT["run-first-marker-reaches"],
-    _TEXT["out-of-order"],
-    lambda at: [Cut("ctl", "o1", 20, 25)],
-)
-ZOMBIE = Situation(
-    _TEXT["run-worker-pauses-writes"],
-    _TEXT["zombie"],
-    lambda at: [Pause("p1", 15, 48)],
-)
-LATE_RETRY = Situation(
-    _TEXT["run-write-arrives-again"],
-    _TEXT["late-retry"],
-    lambda at: [Delay(30, "p1", "o1", 15, 4)],
-)
-LATE_END = replace(
-    ZOMBIE, name=_TEXT["run-worker-pauses-commits"], faults=lambda at: [Pause("p1", 21, 48)]
-)
+OUT_OF_ORDER = Situation(*_TEXT.situation("out-of-order"), lambda at: [Cut("ctl", "o1", 20, 25)])
+ZOMBIE = Situation(*_TEXT.situation("zombie"), lambda at: [Pause("p1", 15, 48)])
+LATE_RETRY = Situation(*_TEXT.situation("late-retry"), lambda at: [Delay(30, "p1", "o1", 15, 4)])
+LATE_END = replace(ZOMBIE, name=_TEXT.name("late-end"), faults=lambda at: [Pause("p1", 21, 48)])
 SLOW_MARKER = Situation(
-    _TEXT["run-marker-delayed"],
-    _TEXT["slow-marker"],
-    lambda at: [Delay(30, "ctl", "o2", 20, 10)],
+    *_TEXT.situation("slow-marker"), lambda at: [Delay(30, "ctl", "o2", 20, 10)]
 )
 DUPLICATE_CONFIRMATION = Situation(
-    _TEXT["run-one-partition-confirms"],
+    _TEXT.name("duplicate-confirmation"),
     SLOW_MARKER.advice,
     lambda at: [Delay(30, "ctl", "o2", 20, 10), Duplicate(1.0, "o1", "ctl", 20, 20)],
 )
-LOST_MARKER = Situation(
-    _TEXT["run-marker-lost"],
-    _TEXT["lost-marker"],
-    lambda at: [Cut("ctl", "o2", 20, 10)],
-)
+LOST_MARKER = Situation(*_TEXT.situation("lost-marker"), lambda at: [Cut("ctl", "o2", 20, 10)])
 
 CHECKS = (
     step("append", _small(), _partition("BasicPartition"), CALM, POWER_FAILS),

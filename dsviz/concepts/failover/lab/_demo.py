@@ -6,21 +6,20 @@ from dataclasses import replace
 
 from dsviz.concepts.failover.lab._cluster import small
 from dsviz.concepts.failover.lab._steps import cut_off
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives, fault, in_flight
 from dsviz.sim.faults import Delay, Partition
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _failover(classes: Classes) -> Scenario:
     faults = (cut_off(50), Delay(130, "s1", "storage", 125, 60))
     made = small((20, 130), (), classes, 1, 0)
-    return replace(made, name=_TEXT["run-finished-cluster"], faults=faults, duration=310)
+    return replace(made, name="The finished cluster", faults=faults, duration=310)
 
 
 def _writes(classes: Classes) -> Scenario:

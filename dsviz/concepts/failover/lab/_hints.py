@@ -27,4 +27,4 @@ def list_of_old(trace: Trace, verdict: Verdict) -> str | None:
     return None
 
 
-HINTS = (Hint("list of old", _TEXT["list-old"], list_of_old),)
+HINTS = (Hint("list of old", _TEXT.hint("list-of-old"), list_of_old),)

@@ -10,10 +10,8 @@ from typing import Any
 
 from dsviz.check.timeline import Saved, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 LEASE = 150  # ms, as the notebook gives it
 
 FENCED = "the storage ignores older epochs"
@@ -53,7 +51,7 @@ def storage_is_fenced(trace: Trace) -> Verdict:
                     what = f"epoch {epoch}" if fact == epoch else fact
                     said = f"the storage replied to {msg.dst} {when} without having saved {what}"
                     return step.violation(SAVED, said)
-    return Verdict(FENCED, "ok", _TEXT["ok-storage-obeyed-no"])
+    return Verdict(FENCED, "ok", "The storage obeyed no older epoch, and saved before it replied.")
 
 
 def votes_are_binding(trace: Trace) -> Verdict:
@@ -77,7 +75,7 @@ def votes_are_binding(trace: Trace) -> Verdict:
             if not saved.has(step.node, vote):
                 return step.violation(SAVED, f"{said} without having saved that vote")
             votes[step.node] = vote
-    return Verdict(ONE_PER_EPOCH, "ok", _TEXT["ok-every-vote-saved"])
+    return Verdict(ONE_PER_EPOCH, "ok", "Every vote was saved, and none went to an older epoch.")
 
 
 def leader_has_its_evidence(trace: Trace) -> Verdict:
@@ -109,9 +107,9 @@ def leader_has_its_evidence(trace: Trace) -> Verdict:
                 rounds = (sorted(held.values()) for held in votes[server].values())
                 ends = [times[-2] + LEASE for times in rounds if len(times) > 1]
                 if step.time > max(ends, default=0.0) + 1e-6:
-                    why = _TEXT["failed-never-two-votes"]
+                    why = "it never had two votes in one epoch"
                     why = f"its lease had ended at {max(ends):,.0f} ms" if ends else why
                     return step.violation(
                         LEASED, f"{server} answered a read {when}, although {why}"
                     )
-    return Verdict(LEASED, "ok", _TEXT["ok-every-reply-server"])
+    return Verdict(LEASED, "ok", "Every reply of a server was backed by votes or by the storage.")

@@ -9,11 +9,9 @@ from dsviz.check.liveness import last_fault
 from dsviz.check.timeline import field, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.failover.lab._cluster import LEASE
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 GROWS = "the storage's log only grows"
 EXPIRES = "a vote lasts for a whole lease"
 ORDERED = "reads are in the storage's order"
@@ -39,9 +37,9 @@ def log_only_grows(trace: Trace) -> Verdict:
             if log[: len(last)] != last:
                 return step.violates(GROWS, did, f"although it had already reported {last}")
             if len(set(map(str, log))) < len(log):
-                return step.violates(GROWS, did, _TEXT["failed-which-value-twice"])
+                return step.violates(GROWS, did, "which has a value twice")
             last = log
-    return Verdict(GROWS, "ok", _TEXT["ok-storage-kept-each"])
+    return Verdict(GROWS, "ok", "The storage kept each value once, and in its place.")
 
 
 def clients_agree_with_storage(trace: Trace) -> Verdict:
@@ -57,7 +55,7 @@ def clients_agree_with_storage(trace: Trace) -> Verdict:
             if read[: len(log)] != log[: len(read)]:
                 said = f"the read at {op.return_ms:,.0f} ms returned {read}"
                 return broken(ORDERED, trace, f"{said}, but the storage's log is {log}", op)
-    return Verdict(ORDERED, "ok", _TEXT["ok-what-clients-told"])
+    return Verdict(ORDERED, "ok", "What the clients were told matches the storage's log.")
 
 
 def reads_follow_open(trace: Trace) -> Verdict:
@@ -79,9 +77,9 @@ def reads_follow_open(trace: Trace) -> Verdict:
         elif step.sends("ok") and step.data.re in reads:
             rounds = (votes[step.node, epoch].values() for epoch in opened[step.node])
             if not any(sum(step.time <= at + LEASE + 1e-6 for at in times) > 1 for times in rounds):
-                but = _TEXT["failed-before-storage-sent"]
+                but = "before the storage had sent it the log in the epoch of its lease"
                 return step.violates(OPENED, "answered a read", but)
-    return Verdict(OPENED, "ok", _TEXT["ok-each-leader-log"])
+    return Verdict(OPENED, "ok", "Each leader had the log of its epoch before it answered a read.")
 
 
 def votes_last_a_lease(trace: Trace) -> Verdict:
@@ -98,7 +96,7 @@ def votes_last_a_lease(trace: Trace) -> Verdict:
                 but = f"although {holder} had its vote until {until:,.0f} ms"
                 return step.violates(EXPIRES, f"voted for {server}", but)
             held[step.node] = server, max(until, arrived[step.data.re] + LEASE)
-    return Verdict(EXPIRES, "ok", _TEXT["ok-no-vote-moved"])
+    return Verdict(EXPIRES, "ok", "No vote moved to another server before it had expired.")
 
 
 def _last_split_vote(trace: Trace, calm: float) -> float:
@@ -133,4 +131,4 @@ def recovers(trace: Trace) -> Verdict:
             said = f"write {op.value}, sent at {sent:,.0f} ms, was not acknowledged by "
             said += f"{trace.duration:,.0f} ms, although there were no faults after "
             return broken(name, trace, f"{said}{faulty:,.0f} ms", op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-cluster-recovered"], label=label)
+    return Verdict(name, "ok", "The cluster recovered.", label=label)

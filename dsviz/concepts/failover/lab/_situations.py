@@ -37,17 +37,9 @@ RUNS = Setting(cluster, (*PROMISES, invariants.votes_are_binding), ("Storage", "
 #: A vote that is not renewed costs only availability, so the hidden check does not judge it.
 STEADY = replace(RUNS, promises=(*RUNS.promises, a_vote_is_renewed))
 
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
-SLEEPS = Situation(
-    _TEXT["run-leader-paused"],
-    _TEXT["sleeps"],
-    lambda at: [Pause("s1", at, 400)],
-)
-DIES = Situation(
-    _TEXT["run-leader-crashes"],
-    _TEXT["dies"],
-    lambda at: [Crash("s1", at)],
-)
+CALM = Situation(*_TEXT.situation("calm"))
+SLEEPS = Situation(*_TEXT.situation("sleeps"), lambda at: [Pause("s1", at, 400)])
+DIES = Situation(*_TEXT.situation("dies"), lambda at: [Crash("s1", at)])
 INTERNAL = (
     *("request_vote", "vote", "refused", "open", "append", "log", "fenced"),
     *("ask", "yes", "no", "outdated"),  # their names in version 1
@@ -70,7 +62,7 @@ AIMED = Attack(
         reach=60,
         waives=("goes on",),  # split votes can outlast any deadline
     ),
-    (CALM, Situation(_TEXT["run-leader-pauses"], "", lambda at: [Pause("s1", at, 220)])),
+    (CALM, Situation(_TEXT.name("leader-pauses"), "", lambda at: [Pause("s1", at, 220)])),
 )
 
 HARMLESS = situations(
@@ -80,8 +72,7 @@ HARMLESS = situations(
     CALM,
     SLEEPS,
     Situation(
-        _TEXT["run-write-comes-late"],
-        _TEXT["write-comes-late"],
+        *_TEXT.situation("write-comes-late"),
         lambda at: [
             Delay(300, "s1", "storage", at, 60),
             Partition(("s1",), MONITORS, at + 30, 400),
@@ -89,8 +80,7 @@ HARMLESS = situations(
         ],
     ),
     Situation(
-        _TEXT["run-answer-comes-late"],
-        _TEXT["answer-comes-late"],
+        *_TEXT.situation("answer-comes-late"),
         lambda at: [
             Delay(600, "storage", "s1", at, 720),
             Pause("s1", at + 60, 250),
@@ -98,21 +88,18 @@ HARMLESS = situations(
         ],
     ),
     Situation(
-        _TEXT["run-storage-loses-power"],
-        _TEXT["storage-loses-power"],
+        *_TEXT.situation("storage-loses-power"),
         lambda at: [PowerLoss("storage", at), Restart("storage", at + 10)],
     ),
     Situation(
-        _TEXT["run-storage-replies-overtake"],
-        _TEXT["storage-replies-overtake-each-other"],
+        *_TEXT.situation("reordered-storage-replies"),
         lambda at: [Delay(70, "storage", "s1", at, 30), Delay(50, "storage", "s1", at + 100, 30)],
     ),
     AIMED,
-    label=_TEXT["label-former-leader-fenced"],
+    label="a former leader is fenced",
 )
 RESTARTED = Situation(
-    _TEXT["run-votes-from-two"],
-    _TEXT["restarted"],
+    *_TEXT.situation("restarted"),
     lambda at: [
         Crash("s1", 0),
         Cut("s2", "m2", 0, 40),
@@ -130,29 +117,25 @@ ONE = situations(
     "one leader at a time",
     1,
     Situation(
-        _TEXT["run-leader-hears-one"],
-        _TEXT["leader-hears-one-monitor"],
+        *_TEXT.situation("leader-hears-one-monitor"),
         lambda at: [Partition(("s1",), ("m2", "m3", "storage"), at, 400)],
     ),
     Situation(
-        _TEXT["run-clocks-differ"],
-        _TEXT["clocks-differ"],
+        *_TEXT.situation("clocks-differ"),
         lambda at: [
             *(ClockSkew(one, 120) for one in MONITORS),
             Partition(("s1",), (*MONITORS, "storage"), at, 400),
         ],
     ),
     Situation(
-        _TEXT["run-answers-late"],
-        _TEXT["answers-late"],
+        *_TEXT.situation("answers-late"),
         lambda at: [
             *(Delay(110, one, "s1", at - 40, 60) for one in MONITORS),
             *(Cut("s1", one, at, 400) for one in (*MONITORS, "storage")),
         ],
     ),
     Situation(
-        _TEXT["run-vote-from-earlier"],
-        _TEXT["vote-from-earlier-epoch-arrives"],
+        *_TEXT.situation("stale-vote"),
         lambda at: [
             Crash("s2", 0),
             Cut("s1", "m2", 0, 8),
@@ -169,8 +152,7 @@ AGAIN = situations(
     "votes survive a restart",
     1,
     Situation(
-        _TEXT["run-two-monitors-lose"],
-        _TEXT["two-monitors-lose-power"],
+        *_TEXT.situation("two-monitors-lose-power"),
         lambda at: [
             Partition(("s1",), (*MONITORS, "storage"), at, 400),
             PowerLoss(("m1", "m2"), at + 5),
@@ -182,7 +164,7 @@ AGAIN = situations(
     *(
         Situation(
             f"{server} is cut off later in the run, and two monitors lose power",
-            _TEXT["s1-cut-off-later-run"],
+            _TEXT.hint("vote-outlives-restart"),
             partial(_forgetful, server),
         )
         for server in SERVERS
@@ -191,13 +173,9 @@ AGAIN = situations(
 
 
 SURVIVES = situations(
-    STEADY,
-    "goes on without a server or a monitor",
-    1,
-    DIES,
-    label=_TEXT["label-survives-one-failure"],
+    STEADY, "goes on without a server or a monitor", 1, DIES, label="survives one failure"
 )
 HIDDEN = hidden(
     RUNS, "mishaps of all kinds, hidden seeds", 3, HARMLESS, ONE, AGAIN,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds"
 )  # fmt: skip

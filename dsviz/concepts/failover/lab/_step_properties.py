@@ -10,11 +10,9 @@ from dsviz.check.timeline import Step, field, timeline, with_last_save
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.failover.lab._cluster import LEASE, SERVERS, SYNC
 from dsviz.concepts.failover.lab._invariants import SAVED
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 APPENDED = "each value is appended once"
 TOKEN = "the storage obeys the highest epoch"
 GRANTED = "a monitor answers every request"
@@ -69,7 +67,7 @@ def _storage_replies(name: str, trace: Trace) -> Verdict:
         if wrong:
             did = f"received “{msg.kind}” from {msg.src} in epoch {msg.epoch}"
             return step.violates(name, did, wrong)
-    return Verdict(name, "ok", _TEXT["ok-storage-gave-right"])
+    return Verdict(name, "ok", "The storage gave the right reply to every request.")
 
 
 def values_are_appended(trace: Trace) -> Verdict:
@@ -86,7 +84,7 @@ def values_are_saved(trace: Trace) -> Verdict:
         elif step.sends("log"):
             for value in (value for value, at in received.items() if at > saved):
                 return step.violates(SAVED, "replied “log”", f"before it had saved {value}")
-    return Verdict(SAVED, "ok", _TEXT["ok-storage-saved-each"])
+    return Verdict(SAVED, "ok", "The storage saved each value before it replied.")
 
 
 def highest_epoch_is_obeyed(trace: Trace) -> Verdict:
@@ -114,7 +112,7 @@ def requests_are_granted(trace: Trace) -> Verdict:
             return step.violates(
                 "a vote is renewed" if renews and not voted else GRANTED, did, wrong
             )
-    return Verdict(GRANTED, "ok", _TEXT["ok-monitor-granted-every"])
+    return Verdict(GRANTED, "ok", "The monitor granted every vote that was due.")
 
 
 def _client_requests(trace: Trace) -> Iterator[tuple[Step, float, bool]]:
@@ -149,12 +147,12 @@ def only_the_leader_serves(trace: Trace) -> Verdict:
             wrong = f"and replied “fail”, although it had two votes until {until:,.0f} ms"
         elif opened and msg.kind == "read":
             if not any(field(one, "value", tuple | list) is not None for one in replies[msg.id]):
-                wrong = _TEXT["failed-as-leader-but"]
+                wrong = "as the leader, but did not reply “ok” with its log in the field value"
         elif not opened and "ok" in kinds and msg.kind == "read":
-            wrong = _TEXT["failed-replied-ok-before"]
+            wrong = "and replied “ok” before the storage had sent it the log in this epoch"
         if wrong:
             return step.violates(SERVES, f"received “{msg.kind}” from {msg.src}", wrong)
-    return Verdict(SERVES, "ok", _TEXT["ok-each-server-served"])
+    return Verdict(SERVES, "ok", "Each server served its clients exactly while it had a lease.")
 
 
 def answered_once(trace: Trace) -> Verdict:
@@ -164,9 +162,9 @@ def answered_once(trace: Trace) -> Verdict:
         if step.sends("ok", "fail") and step.data.re is not None:
             if step.data.re in answered:
                 did = f"sent “{step.data.kind}” to {step.data.dst}"
-                return step.violates(ONCE, did, _TEXT["failed-although-already-answered"])
+                return step.violates(ONCE, did, "although it had already answered that request")
             answered.add(step.data.re)
-    return Verdict(ONCE, "ok", _TEXT["ok-no-request-answered"])
+    return Verdict(ONCE, "ok", "No request was answered twice.")
 
 
 def requests_succeed(trace: Trace) -> Verdict:
@@ -179,4 +177,4 @@ def requests_succeed(trace: Trace) -> Verdict:
     if last and not any(op.status == "ok" for op in last):
         said = f"neither server answered the read at {last[0].call_ms:,.0f} ms with “ok”, although "
         return broken(ANSWERED, trace, f"{said}one of them should have a lease and the log", *last)
-    return Verdict(ANSWERED, "ok", _TEXT["ok-clients-requests-succeeded"])
+    return Verdict(ANSWERED, "ok", "The clients' requests succeeded.")

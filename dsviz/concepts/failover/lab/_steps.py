@@ -34,7 +34,7 @@ def _scripted(name: str, script: Script, *faults: Fault, advice: str = "") -> Si
 
 def _small(name: str, writes: Sequence[float], reads: Sequence[float], *faults: Fault) -> Situation:
     setting = Setting(partial(small, writes, reads), (), FINISHED)
-    advice = _TEXT["s1-cut-off-from-monitors"]
+    advice = _TEXT.hint("which-log")
     return Situation(name, advice, lambda at: faults, setting=setting)
 
 
@@ -55,20 +55,22 @@ APPENDS: Script = tuple(
 TAKEOVER: Script = ((5, "s1", "append", 1, "w1"), (20, "s1", "append", 1, "w2"))
 LATE_W2 = Delay(35, "s1", "storage", 18, 5)
 LATE_APPEND = _scripted(
-    _TEXT["run-former-leader-write"],
-    (*TAKEOVER, (35, "s2", "append", 2, "w3"), (70, "s2", "append", 2, "w4")), LATE_W2,
+    _TEXT.name("late-append"),
+    (*TAKEOVER, (35, "s2", "append", 2, "w3"), (70, "s2", "append", 2, "w4")), LATE_W2
 )  # fmt: skip
 TOKEN_IS_DURABLE = _scripted(
-    _TEXT["run-new-leader-retries"],
+    _TEXT.name("token-is-durable"),
     (*TAKEOVER, (30, "s2", "append", 2, "w1"), (70, "s2", "append", 2, "w3")),
-    LATE_W2, *_power_fails("storage", 42),
+    LATE_W2, *_power_fails("storage", 42)
 )  # fmt: skip
 OPENS: Script = (*TAKEOVER, (30, "s2", "open", 2))
 OPENINGS = (
-    _scripted(_TEXT["run-late-write-arrives"], OPENS, LATE_W2),
-    _scripted(_TEXT["run-storage-loses-power-after"], OPENS, LATE_W2, *_power_fails("storage", 42)),
+    _scripted(_TEXT.name("late-write-after-takeover"), OPENS, LATE_W2),
     _scripted(
-        _TEXT["run-open-repeated-former"],
+        _TEXT.name("storage-loses-power-after-open"), OPENS, LATE_W2, *_power_fails("storage", 42)
+    ),
+    _scripted(
+        _TEXT.name("late-open"),
         (*OPENS, (40, "s1", "open", 1), (50, "s1", "append", 1, "w3"), (60, "s2", "open", 2)),
     ),
 )
@@ -77,31 +79,31 @@ OPENINGS = (
 
 VOTES = (
     _scripted(
-        _TEXT["run-two-servers-ask"],
+        _TEXT.name("two-servers-ask-for-vote"),
         _requests((5, "s1", 1), (35, "s2", 1), (65, "s1", 1), (240, "s2", 2), (270, "s1", 1)),
     ),
     _scripted(
-        _TEXT["run-servers-ask-used"],
+        _TEXT.name("used-epochs-after-restart"),
         _requests((5, "s1", 3), (200, "s2", 3), (220, "s1", 2), (240, "s2", 1), (260, "s1", 3)),
         *_power_fails("m1", 20),
     ),
-    _scripted(_TEXT["run-holder-moves-new"], _requests((5, "s1", 1), (200, "s1", 2))),
+    _scripted(_TEXT.name("holder-moves-to-new-epoch"), _requests((5, "s1", 1), (200, "s1", 2))),
 )
 RIVALS = _requests((5, "s1", 1), (65, "s1", 1), (95, "s2", 2), (200, "s2", 2), (230, "s2", 2))
-EXPIRY = _TEXT["expiry"]
+EXPIRY = _TEXT.hint("expiry")
 EXPIRIES = (
-    _scripted(_TEXT["run-s2-asks-while"], RIVALS, advice=EXPIRY),
+    _scripted(_TEXT.name("vote-already-held"), RIVALS, advice=EXPIRY),
     *(
         _scripted(f"the clock of s1 is {way}", RIVALS, ClockSkew("s1", ms), advice=EXPIRY)
         for way, ms in (("ahead", 120), ("behind", -120))
     ),
     _scripted(
-        _TEXT["run-refused-server-keeps"],
+        _TEXT.name("refused-server-keeps-asking"),
         _requests((5, "s1", 1), (20, "s2", 2), (140, "s2", 2), (170, "s2", 2), (200, "s1", 3)),
         advice=EXPIRY,
     ),
 )
-RESTART = _TEXT["restart"]
+RESTART = _TEXT.hint("restart")
 RESTARTS = tuple(
     _scripted(
         name,
@@ -128,46 +130,46 @@ def cut_off(at: float, *reachable: str) -> Fault:
 
 OFTEN = range(3, 340, 14)
 LEASES = (
-    _small(_TEXT["run-s1-cut-off"], (), (20, 140, 165, 260), cut_off(25)),
-    _small(_TEXT["run-s1-reaches-only"], (), OFTEN, cut_off(40, "m1")),
-    _small(_TEXT["run-one-monitor-down"], (), OFTEN, Crash("m3", 0)),
+    _small(_TEXT.name("s1-cut-off-from-monitors"), (), (20, 140, 165, 260), cut_off(25)),
+    _small(_TEXT.name("s1-reaches-only-one-monitor"), (), OFTEN, cut_off(40, "m1")),
+    _small(_TEXT.name("one-monitor-down"), (), OFTEN, Crash("m3", 0)),
     _small(
-        _TEXT["run-votes-take-40"], (), OFTEN,
-        *(Delay(40, one, "s1", 30, 100) for one in MONITORS), cut_off(90),
+        _TEXT.name("votes-take-40-ms"), (), OFTEN,
+        *(Delay(40, one, "s1", 30, 100) for one in MONITORS), cut_off(90)
     ),
-    _small(_TEXT["run-first-open-lost"], (), (20, 60), Cut("s1", "storage", 0, 20)),
+    _small(_TEXT.name("first-open-lost"), (), (20, 60), Cut("s1", "storage", 0, 20)),
     replace(
-        _small(_TEXT["run-monitor-crashes-after"], (), OFTEN, Crash("m3", 20)),
-        advice=_TEXT["monitor-crashes-after-voted"],
+        _small(_TEXT.name("monitor-crashes-after-voted"), (), OFTEN, Crash("m3", 20)),
+        advice=_TEXT.hint("lease-end")
     ),
 )  # fmt: skip
 WRITES = (
-    _small(_TEXT["run-s1-cut-off-between"], (20, 190), (50, 290), cut_off(25)),
-    _small(_TEXT["run-reply-storage-lost"], (15, 25, 27), (34,), Cut("storage", "s1", 15, 10)),
-    _small(_TEXT["run-append-lost"], (15, 25), (60,), Cut("s1", "storage", 15, 5)),
+    _small(_TEXT.name("cut-off-between-writes"), (20, 190), (50, 290), cut_off(25)),
+    _small(_TEXT.name("reply-of-storage-lost"), (15, 25, 27), (34,), Cut("storage", "s1", 15, 10)),
+    _small(_TEXT.name("append-lost"), (15, 25), (60,), Cut("s1", "storage", 15, 5)),
 )
 LATE_VOTES = (
     _small(
-        _TEXT["run-vote-from-earlier"], (), (60, 330),
+        _TEXT.name("stale-vote-in-step"), (), (60, 330),
         Crash("s2", 0), Cut("s1", "m2", 0, 8), Cut("s1", "m3", 0, 100),
-        Delay(20, "m1", "s1", 0, 8), Crash("s1", 8), Restart("s1", 10),
+        Delay(20, "m1", "s1", 0, 8), Crash("s1", 8), Restart("s1", 10)
     ),
     _small(
-        _TEXT["run-votes-one-epoch"], (), range(190, 260, 7),
-        *(Delay(165, one, "s1", 30, 10) for one in MONITORS),
+        _TEXT.name("votes-of-one-epoch-reordered"), (), range(190, 260, 7),
+        *(Delay(165, one, "s1", 30, 10) for one in MONITORS)
     ),
     LEASES[1],
     replace(RESTARTED, setting=Setting(partial(small, (), (100, 400)), (), FINISHED)),
 )  # fmt: skip
 LATE_LOGS = (
     _small(
-        _TEXT["run-storage-replies-overtake"], (15, 26), (65,),
-        Delay(35, "storage", "s1", 15, 10),
+        _TEXT.name("reordered-storage-replies-in-step"), (15, 26), (65,),
+        Delay(35, "storage", "s1", 15, 10)
     ),
     _small(
-        _TEXT["run-log-from-earlier"], (15, 250), range(560, 720, 20),
+        _TEXT.name("stale-log"), (15, 250), range(560, 720, 20),
         Delay(560, "storage", "s1", 15, 10), cut_off(25), Crash("s2", 300),
-        Delay(170, "storage", "s1", 400, 200),
+        Delay(170, "storage", "s1", 400, 200)
     ),
     WRITES[0],
 )  # fmt: skip
@@ -197,8 +199,8 @@ CHECKS = (
         "append",
         _checking(checks.values_are_appended, checks.values_are_saved),
         {"Storage": "AppendingStorage"},
-        _scripted(_TEXT["run-s1-appends-three"], APPENDS),
-        _scripted(_TEXT["run-storage-loses-power"], APPENDS, *_power_fails("storage", 29)),
+        _scripted(_TEXT.name("retried-append"), APPENDS),
+        _scripted(_TEXT.name("storage-loses-power-in-step"), APPENDS, *_power_fails("storage", 29)),
     ),
     step("fence", FENCING, {"Storage": "FencedStorage"}, LATE_APPEND, TOKEN_IS_DURABLE),
     step("open", OPENING, {"Storage": "Storage"}, *OPENINGS),

@@ -6,14 +6,13 @@ from dataclasses import replace
 
 from dsviz.concepts.idempotence.lab._cluster import cluster
 from dsviz.concepts.idempotence.lab._steps import shop
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives, fault, in_flight
 from dsviz.sim.faults import Crash
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
@@ -21,9 +20,7 @@ def _crash_during_a_payment(classes: Classes) -> Scenario:
     made = shop(classes, 1, 0)
     nodes = {name: node for name, node in made.nodes.items() if name != "audit"}
     faults = (Crash("api1", 31),)
-    return replace(
-        made, name=_TEXT["run-finished-service"], nodes=nodes, duration=100, faults=faults
-    )
+    return replace(made, name="The finished service", nodes=nodes, duration=100, faults=faults)
 
 
 def _purchases(classes: Classes) -> Scenario:

@@ -92,8 +92,8 @@ def _expected_no_row(trace: Trace, verdict: Verdict) -> str | None:
 
 
 HINTS = (
-    Hint("expected no row", _TEXT["expected-no-row"], _expected_no_row),
-    told("many names", _TEXT["many-names"], many_names),
-    told("booked again", _TEXT["booked-again"], booked_again),
-    told("left alone", _TEXT["left-alone"], left_alone),
+    Hint("expected no row", _TEXT.hint("expected-no-row"), _expected_no_row),
+    told("many names", _TEXT.hint("many-names"), many_names),
+    told("booked again", _TEXT.hint("booked-again"), booked_again),
+    told("left alone", _TEXT.hint("left-alone"), left_alone),
 )

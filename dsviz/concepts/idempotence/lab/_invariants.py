@@ -7,10 +7,8 @@ from typing import Any
 
 from dsviz.check.timeline import Step, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 OLD, KEEP = 600.0, 800.0  # ms, as the notebook gives them
 
 OK_IS_TRUE = "ok means charged and in the ledger"
@@ -59,7 +57,7 @@ def replies_are_true(trace: Trace) -> Verdict:
             elif receipts.get(field(msg, "receipt", str)) != amount:
                 said += f" with {field(msg, 'receipt')}, which is not a receipt for that amount"
                 return step.violation(OK_IS_TRUE, said)
-    return Verdict(OK_IS_TRUE, "ok", _TEXT["ok-every-reply-true"])
+    return Verdict(OK_IS_TRUE, "ok", "Every reply was true when it was sent.")
 
 
 def retries_repeat_the_request(trace: Trace) -> Verdict:
@@ -73,9 +71,9 @@ def retries_repeat_the_request(trace: Trace) -> Verdict:
             key, created_at = step.field("key"), step.field("created_at")
             did, buy = f"sent the payment {key}", bought.get(step.event)
             if buy is not None and first.get(key, buy) != buy:
-                return step.violates(SAME_REQUEST, did, _TEXT["failed-but-another-purchase"])
+                return step.violates(SAME_REQUEST, did, "but another purchase already has that key")
             if buy is None and key not in first:
-                return step.violates(SAME_REQUEST, did, _TEXT["failed-but-first-attempt"])
+                return step.violates(SAME_REQUEST, did, "but its first attempt had another key")
             began = first.setdefault(key, buy or step)
             if step.field("amount") != began.field("amount"):
                 but = f"but with the amount {step.field('amount')}, not {began.field('amount')}"
@@ -83,7 +81,7 @@ def retries_repeat_the_request(trace: Trace) -> Verdict:
             if not isinstance(created_at, int | float) or abs(created_at - began.time) > 1:
                 but = f"but with created_at={created_at}, and the purchase was made at "
                 return step.violates(SAME_REQUEST, did, f"{but}{began.time:,.0f} ms")
-    return Verdict(SAME_REQUEST, "ok", _TEXT["ok-every-retry-repeated"])
+    return Verdict(SAME_REQUEST, "ok", "Every retry repeated its first attempt.")
 
 
 def buyer_is_answered_once(trace: Trace) -> Verdict:
@@ -92,11 +90,9 @@ def buyer_is_answered_once(trace: Trace) -> Verdict:
     for step in timeline(trace):
         if step.sends("ok", "fail") and step.data.dst == "buyer":
             if step.data.re in answered:
-                return step.violates(
-                    ANSWERED_ONCE, "answered a purchase", _TEXT["failed-second-time"]
-                )
+                return step.violates(ANSWERED_ONCE, "answered a purchase", "for the second time")
             answered.add(step.data.re)
-    return Verdict(ANSWERED_ONCE, "ok", _TEXT["ok-no-purchase-answered"])
+    return Verdict(ANSWERED_ONCE, "ok", "No purchase was answered twice.")
 
 
 def retries_alternate(trace: Trace) -> Verdict:
@@ -107,9 +103,9 @@ def retries_alternate(trace: Trace) -> Verdict:
             key, server = step.field("key"), step.data.dst
             if previous.get(key) == server:
                 did = f"sent the payment {key} to {server}"
-                return step.violates(ALTERNATES, did, _TEXT["failed-although-last-attempt"])
+                return step.violates(ALTERNATES, did, "although its last attempt went there too")
             previous[key] = server
-    return Verdict(ALTERNATES, "ok", _TEXT["ok-every-retry-went"])
+    return Verdict(ALTERNATES, "ok", "Every retry went to the other server.")
 
 
 def one_charge_per_key(trace: Trace) -> Verdict:
@@ -132,22 +128,22 @@ def one_charge_per_key(trace: Trace) -> Verdict:
             key, receipt = pays[msg.re].key, step.field("receipt")
             did = f"replied “ok” for the payment {key}"
             if key not in receipts:
-                return step.violates(OK_IS_TRUE, did, _TEXT["failed-but-provider-not"])
+                return step.violates(OK_IS_TRUE, did, "but the provider had not charged it")
             if (step.field("key"), receipt) != (key, receipts[key].data.receipt):
                 but = f"but with key={step.field('key')} and receipt={receipt}, although its "
                 return step.violates(
                     OK_IS_TRUE, did, f"{but}receipt is {receipts[key].data.receipt}"
                 )
-    return Verdict(CHARGED_ONCE, "ok", _TEXT["ok-each-key-charged"])
+    return Verdict(CHARGED_ONCE, "ok", "Each key was charged once.")
 
 
 def unknown_is_not_failed(trace: Trace) -> Verdict:
     """Check that there is no `fail` in a run in which no key is reused."""
     for step in timeline(trace):
         if step.sends("fail"):
-            but = _TEXT["failed-although-provider-may"]
+            but = "although the provider may have charged the card"
             return step.violates(FAIL_IS_TRUE, "replied “fail”", but)
-    return Verdict(FAIL_IS_TRUE, "ok", _TEXT["ok-no-payment-reported"])
+    return Verdict(FAIL_IS_TRUE, "ok", "No payment was reported as failed.")
 
 
 def reused_keys_fail(trace: Trace) -> Verdict:
@@ -156,7 +152,7 @@ def reused_keys_fail(trace: Trace) -> Verdict:
     if len(outcomes) == 2 and outcomes != ["fail", "ok"]:
         said = "the other app sent two amounts with the key x1, and one of them got no response"
         return Verdict(REFUSED, "violated", said, trace.duration)
-    return Verdict(REFUSED, "ok", _TEXT["ok-second-amount-key"])
+    return Verdict(REFUSED, "ok", "The second amount for a key was refused.")
 
 
 def one_amount_per_key(trace: Trace) -> Verdict:
@@ -173,7 +169,7 @@ def one_amount_per_key(trace: Trace) -> Verdict:
                 said = f"{msg.src} asked psp to charge {msg.amount} at {step.time:,.0f} ms, "
                 said += f"although the key {key} was already used for {first[key]}"
                 return step.violation(ONE_AMOUNT, said)
-    return Verdict(ONE_AMOUNT, "ok", _TEXT["ok-each-key-charged-one"])
+    return Verdict(ONE_AMOUNT, "ok", "Each key was charged for one amount.")
 
 
 def expired_keys_stay_unused(trace: Trace) -> Verdict:
@@ -202,4 +198,4 @@ def expired_keys_stay_unused(trace: Trace) -> Verdict:
                 said = f"the payment {key} got a ledger entry at {booked[key]:,.0f} ms, and "
                 said += f"another at {step.time:,.0f} ms, after db had deleted its key"
                 return step.violation(EXPIRED, said)
-    return Verdict(EXPIRED, "ok", _TEXT["ok-no-key-used"])
+    return Verdict(EXPIRED, "ok", "No key was used after it had expired.")

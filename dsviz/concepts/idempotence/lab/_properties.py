@@ -9,14 +9,11 @@ from dsviz.check.liveness import Liveness
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.idempotence.lab import _invariants as invariants
 from dsviz.concepts.idempotence.lab._cluster import SETTLED
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def _count(number: int, noun: str) -> str:
@@ -46,7 +43,7 @@ def each_is_paid_once(trace: Trace) -> Verdict:
             said = f"the amount {amount} has {_count(found['charges'][amount], 'charge')}, but "
             said += _count(found["ledger"][amount], "ledger entry")
             return broken(name, trace, said, *ops, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-purchase-one"])
+    return Verdict(name, "ok", "Every purchase has one charge and one ledger entry.")
 
 
 def receipts_are_good(trace: Trace) -> Verdict:
@@ -58,14 +55,12 @@ def receipts_are_good(trace: Trace) -> Verdict:
                 text = f"a purchase for {op.value} got the receipt {op.result}"
                 return broken(name, trace, f"{text}, which is not its own", op, label="receipts")
             seen[op.result] = op
-    return Verdict(name, "ok", _TEXT["ok-each-purchase-own"])
+    return Verdict(name, "ok", "Each purchase has its own receipt.")
 
 
 def recovers(trace: Trace) -> Verdict:
     """Check that each purchase after the last fault gets its response in time."""
-    return replace(
-        Liveness(SETTLED, name="it goes on")(trace), label=_TEXT["label-system-recovers"]
-    )
+    return replace(Liveness(SETTLED, name="it goes on")(trace), label="the system recovers")
 
 
 PROMISES = (
@@ -78,20 +73,25 @@ PROMISES = (
     recovers,
 )
 RULES = {
-    "receipts are good": Rule(1, _TEXT["rule-1-receipts-good"]),
-    invariants.OK_IS_TRUE: Rule(1, _TEXT["rule-1-ok-means-charged"]),
+    "receipts are good": Rule(1, "Does each purchase have a key of its own at every step?"),
+    invariants.OK_IS_TRUE: Rule(
+        1, "Which response proves this? Do you ask for it, wait for it, and pass its receipt on?"
+    ),
     "it goes on": Rule(2),
-    invariants.ANSWERED_ONCE: Rule(1, _TEXT["rule-1-buyer-gets-one"]),
-    invariants.ALTERNATES: Rule(2, _TEXT["rule-2-retry-goes-other"]),
-    invariants.SAME_REQUEST: Rule(3, _TEXT["rule-3-retry-repeats-request"]),
+    invariants.ANSWERED_ONCE: Rule(1, "Is the purchase removed when its first response arrives?"),
+    invariants.ALTERNATES: Rule(2, "Does each purchase count its own attempts?"),
+    invariants.SAME_REQUEST: Rule(
+        3, "Each purchase needs a new key, and its retries must repeat the first attempt."
+    ),
     invariants.CHARGED_ONCE: Rule(3),
     "each is paid once": Rule(3),
-    invariants.FAIL_IS_TRUE: Rule(4, _TEXT["rule-4-only-reused-key"]),
-    invariants.ONE_AMOUNT: Rule(5, _TEXT["rule-5-one-amount-per"]),
-    invariants.REFUSED: Rule(5, _TEXT["rule-5-reused-key-refused"]),
+    invariants.FAIL_IS_TRUE: Rule(4, "A timeout is not a failure: the card may have been charged."),
+    invariants.ONE_AMOUNT: Rule(5, "Record the amount before you charge, and compare it later."),
+    invariants.REFUSED: Rule(5, "Does “fail” get from the API server all the way to the sender?"),
     invariants.EXPIRED: Rule(
         6,
-        _TEXT["rule-6-expired-key-not"],
+        "How old is the request at that moment, counted from its first attempt? It can grow old "
+        "on its way to the server, and also while the server waits for db.",
     ),
     "no errors": Rule(7),
     "comes to rest": Rule(7),

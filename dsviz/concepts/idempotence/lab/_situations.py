@@ -26,10 +26,9 @@ RUNS = Setting(cluster, PROMISES, FINISHED, PARTNERS)
 REUSING = Setting(reusing, PROMISES, FINISHED, PARTNERS)
 LONG = Setting(longer, PROMISES, FINISHED, PARTNERS)
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 DIES = Situation(
-    _TEXT["run-api-servers-crash"],
-    _TEXT["dies"],
+    *_TEXT.situation("dies"),
     lambda at, later: [
         fault for api in APIS for fault in (Crash(api, at + later), Restart(api, at + later + 20))
     ],
@@ -48,27 +47,21 @@ ONCE = situations(
     "charged once",
     2,
     CALM,
+    Situation(*_TEXT.situation("responses-to-app-lost"), lambda at: [Cut("api1", "app", at, 120)]),
     Situation(
-        _TEXT["run-responses-app-lost"],
-        _TEXT["responses-app-lost"],
-        lambda at: [Cut("api1", "app", at, 120)],
-    ),
-    Situation(
-        _TEXT["run-payments-arrive-twice"],
-        _TEXT["payments-arrive-twice"],
+        *_TEXT.situation("payments-arrive-twice"),
         lambda at: [Duplicate(1.0, "app", "api1", at, 120), Duplicate(1.0, "app", "api2", at, 120)],
     ),
     DIES,
     Situation(
-        _TEXT["run-api1-crashes-stays"],
-        _TEXT["api1-crashes-stays-down"],
+        *_TEXT.situation("api1-crashes-and-stays-down"),
         lambda at, later: [Crash("api1", at + later)],
         after=(5, 9),
     ),
     *(
         Situation(
             f"{api} stays down, and a purchase comes between any two retries",
-            _TEXT["api1-stays-down-purchase-comes"],
+            _TEXT.hint("try-both-servers"),
             partial(lambda api, at: [Crash(api, at)], api),
             setting=replace(RUNS, cluster=partial(cluster, every=49)),
         )
@@ -80,25 +73,21 @@ SILENT = situations(
     "no answer is no answer",
     1,
     Situation(
-        _TEXT["run-provider-responses-lost"],
-        _TEXT["rule-4-only-reused-key"],
+        _TEXT.name("provider-responses-lost"),
+        _TEXT.hint("timeout-is-unknown"),
         lambda at: [Cut("psp", "api1", at, 130), Cut("psp", "api2", at, 130)],
     ),
     Situation(
-        _TEXT["run-messages-database-lost"],
-        _TEXT["messages-database-lost"],
+        *_TEXT.situation("messages-to-database-lost"),
         lambda at: [Cut("api1", "db", at + 8, 130), Cut("api2", "db", at + 8, 130)],
     ),
     label="timeouts",
 )
 UNFINISHED = Situation(
-    _TEXT["run-key-reused-while"],
-    _TEXT["unfinished"],
-    lambda at: [Cut("psp", api, at, 130) for api in APIS],
+    *_TEXT.situation("unfinished"), lambda at: [Cut("psp", api, at, 130) for api in APIS]
 )
 SMALLER = Situation(
-    _TEXT["run-key-reused-smaller"],
-    _TEXT["smaller"],
+    *_TEXT.situation("smaller"),
     setting=replace(REUSING, cluster=partial(reusing, amounts=(5002, 5001))),
 )
 REUSED = situations(
@@ -109,38 +98,33 @@ REUSED = situations(
     DIES,
     UNFINISHED,
     SMALLER,
-    label=_TEXT["label-reused-keys"],
+    label="reused keys",
 )
 FORGOTTEN = situations(
     LONG,
     "copies that are too old",
     1,
     Situation(
-        _TEXT["run-duplicate-arrives-very"],
-        _TEXT["duplicate-arrives-very-late"],
+        _TEXT.name("duplicate-arrives-very-late"),
+        _TEXT.hint("deleted-key"),
         lambda at: [Delay(KEEP + 100, "app", "api1", at, 60)],
     ),
     Situation(
-        _TEXT["run-app-gets-no"],
-        _TEXT["app-gets-no-response-long"],
+        *_TEXT.situation("long-silence"),
         lambda at: [Cut(api, "app", at, KEEP + 100) for api in APIS],
     ),
     *(
         Situation(
             f"the writes of {api} reach db very late" + (", and twice" if twice else ""),
-            _TEXT["writes-api1-reach-db-very"],
+            _TEXT.hint("key-expires-in-flight"),
             partial(slow_link, api, twice=twice),
         )
         for api in APIS
         for twice in (False, True)
     ),
-    label=_TEXT["label-expired-keys"],
+    label="expired keys",
 )
 GRADED = (ONCE, SILENT, REUSED, FORGOTTEN)
 HIDDEN = hidden(
-    RUNS,
-    "mishaps of all kinds, hidden seeds",
-    3,
-    *GRADED,
-    label=_TEXT["label-random-faults-hidden"],
+    RUNS, "mishaps of all kinds, hidden seeds", 3, *GRADED, label="random faults (hidden)"
 )

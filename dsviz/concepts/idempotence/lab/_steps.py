@@ -79,7 +79,7 @@ def every_purchase_is_answered(trace: Trace) -> Verdict:
         if op.f == "buy" and op.status not in ("ok", "fail"):
             said = f"the purchase for {op.value} dollars at {op.call_ms:,.0f} ms got no response"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-purchase-got"], label=label)
+    return Verdict(name, "ok", "Every purchase got a response.", label=label)
 
 
 def _early(*amounts: int) -> Setting:
@@ -104,74 +104,62 @@ REUSING = replace(BOOKING, cluster=_reusing, promises=(*FINISHING, invariants.re
 # A request that has grown too old gets no response.
 EXPIRING = replace(BOOKING, cluster=_long, promises=PROMISES[:-1])
 
-FOLLOW_ONE = Situation(_TEXT["run-no-faults"], _TEXT["follow-one"])
+FOLLOW_ONE = Situation(*_TEXT.situation("follow-one"))
 LOST_REQUEST = Situation(
-    _TEXT["run-first-request-lost"],
-    _TEXT["lost-request"],
+    *_TEXT.situation("lost-request"),
     lambda at: [Cut("app", api, at, 10) for api in APIS],
     setting=ONE,
 )
 LOST_TWICE = Situation(
-    _TEXT["run-first-two-attempts"],
-    _TEXT["lost-twice"],
-    lambda at: [Cut("app", api, at, 60) for api in APIS],
+    *_TEXT.situation("lost-twice"), lambda at: [Cut("app", api, at, 60) for api in APIS]
 )
 STAYS_DOWN = tuple(
     Situation(
         f"{api} is down",
-        _TEXT["api1-down"],
+        _TEXT.hint("api1-down"),
         partial(lambda api, at: [Crash(api, 1), Cut("app", api, 1, SETTLED)], api),
         setting=_early(30, 40),
     )
     for api in APIS
 )
 LOST_RESPONSE = Situation(
-    _TEXT["run-response-lost"],
-    _TEXT["lost-response"],
-    lambda at: [Cut(api, "app", at, 25) for api in APIS],
+    *_TEXT.situation("lost-response"), lambda at: [Cut(api, "app", at, 25) for api in APIS]
 )
 DUPLICATE_RESPONSES = Situation(
-    _TEXT["run-responses-arrive-twice"],
-    _TEXT["duplicate-responses"],
+    *_TEXT.situation("duplicate-responses"),
     lambda at: [Duplicate(1.0, api, "app", at, BOTH_UP) for api in APIS],
 )
 SILENT_PROVIDER = Situation(
-    _TEXT["run-provider-response-lost"],
-    _TEXT["rule-4-only-reused-key"],
+    _TEXT.name("silent-provider"),
+    _TEXT.hint("timeout-is-unknown"),
     lambda at: [Cut("psp", api, at, 25) for api in APIS],
 )
 TWO_SERVERS = Situation(
-    _TEXT["run-both-servers-work"],
-    _TEXT["two-servers"],
-    lambda at: [Delay(48, "app", api, at, 10) for api in APIS],
+    *_TEXT.situation("two-servers"), lambda at: [Delay(48, "app", api, at, 10) for api in APIS]
 )
 SECOND_WRITER = replace(LOST_RESPONSE, advice=TWO_SERVERS.advice)
 DUPLICATE_REQUESTS = Situation(
-    _TEXT["run-requests-arrive-twice"],
-    _TEXT["duplicate-requests"],
+    *_TEXT.situation("duplicate-requests"),
     lambda at: [Duplicate(1.0, "app", api, at, BOTH_UP) for api in APIS],
 )
 CRASH_AFTER_CHARGE = Situation(
-    _TEXT["run-servers-crash-after"],
-    _TEXT["crash-after-charge"],
+    *_TEXT.situation("crash-after-charge"),
     lambda at: [f for api in APIS for f in (Crash(api, at + 11), Restart(api, at + 30))],
 )
 PAUSED = Situation(
-    _TEXT["run-server-pauses"],
-    _TEXT["paused"],
+    *_TEXT.situation("paused"),
     lambda at: [Pause(api, at + 9, ms) for api, ms in zip(APIS, (90, 30), strict=True)],
 )
 SMALLER_AMOUNT = replace(
     SMALLER, setting=replace(REUSING, cluster=partial(_reusing, amounts=(90, 70)))
 )
 LATE_REQUEST = Situation(
-    _TEXT["run-request-arrives-after"],
-    _TEXT["duplicate-arrives-very-late"],
+    _TEXT.name("late-request"),
+    _TEXT.hint("deleted-key"),
     lambda at: [Delay(KEEP + 100, "app", api, at, 10) for api in APIS],
 )
 LATE_WRITE = Situation(
-    _TEXT["run-write-reaches-db"],
-    _TEXT["late-write"],
+    *_TEXT.situation("late-write"),
     lambda at: [Delay(KEEP + 100, api, "db", at, 10) for api in APIS],
 )
 LATE_WRITES_TWICE = tuple(
@@ -217,7 +205,7 @@ CHECKS = (
         "start",
         REUSING,
         _with("RecordingCheckout"),
-        replace(FOLLOW_ONE, name=_TEXT["run-another-app-reuses"]),
+        replace(FOLLOW_ONE, name=_TEXT.name("another-app-reuses-key")),
         SMALLER_AMOUNT,
         SECOND_WRITER,
         DUPLICATE_REQUESTS,
@@ -237,13 +225,13 @@ CHECKS = (
         "expire",
         BOOKING,
         _with("ExpiringCheckout"),
-        replace(LOST_RESPONSE, advice=_TEXT["response-lost"]),
+        replace(LOST_RESPONSE, advice=_TEXT.hint("response-lost")),
     ),
     step("recheck", EXPIRING, _with("Checkout"), LATE_WRITE, *LATE_WRITES_TWICE),
     step(
         "recheck",
         BOOKING,
         _with("Checkout"),
-        replace(CRASH_AFTER_CHARGE, advice=_TEXT["servers-crash-after-card-charged"]),
+        replace(CRASH_AFTER_CHARGE, advice=_TEXT.hint("recent-request")),
     ),
 )

@@ -6,20 +6,19 @@ from dataclasses import replace
 
 from dsviz.concepts.immutability.lab._cluster import ScriptedReader, shopping
 from dsviz.concepts.immutability.lab._steps import done, read
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives, in_flight
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _two_writers_and_a_slow_reader(classes: Classes) -> Scenario:
     made = shopping({"ann": {"milk": 20}, "bob": {"tea": 21}}, 180, classes, 1, 0)
     reader = ScriptedReader(script=(read(5), read(150, 1), done(165, 1)))
-    return replace(made, name=_TEXT["run-finished-store"], nodes={**made.nodes, "r1": reader})
+    return replace(made, name="The finished store", nodes={**made.nodes, "r1": reader})
 
 
 def _appends(classes: Classes) -> Scenario:

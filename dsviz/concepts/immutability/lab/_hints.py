@@ -25,12 +25,12 @@ HINTS = (
         "no time of replacement",
         ("KeyError", "replaced_at["),
         "no time of replacement was recorded for that version",
-        _TEXT["no-time-replacement"],
+        _TEXT.hint("no-time-of-replacement"),
     ),
     _for_error(
         "no pending write",
         ("'NoneType' object has no attribute", "self.request"),
         "no write was pending",
-        _TEXT["no-pending-write"],
+        _TEXT.hint("no-pending-write"),
     ),
 )

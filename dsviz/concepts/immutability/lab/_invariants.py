@@ -8,10 +8,8 @@ from typing import Any
 
 from dsviz.check.timeline import Step, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 KEEP, LEASE = 100.0, 200.0  # ms, as the notebook gives them
 GRACE = 40.0  # ms within which a version that nobody needs is deleted
 
@@ -47,7 +45,7 @@ def replies_are_true(trace: Trace) -> Verdict:
             verdict = store.check(step, *asked[msg.re])
             if verdict is not None:
                 return verdict
-    return Verdict(UNCHANGED, "ok", _TEXT["ok-every-reply-true"])
+    return Verdict(UNCHANGED, "ok", "Every reply was true when it was sent.")
 
 
 class _Store:
@@ -184,7 +182,7 @@ def replies_are_complete(trace: Trace) -> Verdict:
             if reply.version != newest:
                 but = f"but replied with version {reply.version} instead of {newest}"
                 return asked.violates(NUMBERED, did, but)
-    return Verdict(REPLIED, "ok", _TEXT["ok-every-request-got"])
+    return Verdict(REPLIED, "ok", "Every request got one reply.")
 
 
 def writers_release_pins(trace: Trace) -> Verdict:
@@ -195,5 +193,5 @@ def writers_release_pins(trace: Trace) -> Verdict:
         version = step.field("version") if step.receives("page") else None
         if version is not None and all(one.field("version") != version for one in later):
             did = f"received version {version}"
-            return step.violates(SENDS_DONE, did, _TEXT["failed-but-did-not"])
-    return Verdict(SENDS_DONE, "ok", _TEXT["ok-writers-released-their"])
+            return step.violates(SENDS_DONE, did, "but did not send “done” for it")
+    return Verdict(SENDS_DONE, "ok", "The writers released their pins.")

@@ -37,7 +37,7 @@ UNDONE = Setting(
     spread=SPREAD,
 )
 
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 LEASES = tuple(
     Situation(
         f"leases start and end at random (readers: {readers})",
@@ -69,8 +69,7 @@ WHOLE = situations(
     3,
     CALM,
     Situation(
-        _TEXT["run-replies-arrive-out"],
-        _TEXT["replies-arrive-out-order"],
+        *_TEXT.situation("replies-arrive-out-of-order"),
         lambda at, later: [
             Duplicate(1.0, "w1", "store", at + later, 250),
             Reorder(60, "store", "w1", at + later, 250),
@@ -78,33 +77,27 @@ WHOLE = situations(
         after=(0, 12, 24),
     ),
     Situation(
-        _TEXT["run-writer-crashes-between"],
-        _TEXT["writer-crashes-between-read-publish"],
+        *_TEXT.situation("crash-before-publish"),
         lambda at, later: [Crash("w1", at + later), Restart("w1", at + later + 40)],
         after=(0, 3, 6, 9),
     ),
     AIMED,
-    label=_TEXT["label-no-lost-updates"],
+    label="no lost updates",
 )
-KEPT = situations(
-    RUNS, "kept as long as needed", 1, CALM, *LEASES, label=_TEXT["label-garbage-collection"]
-)
+KEPT = situations(RUNS, "kept as long as needed", 1, CALM, *LEASES, label="garbage collection")
 BACK = situations(
     UNDONE,
     "a version is more than its content",
     1,
     Situation(
-        _TEXT["run-list-changes-changes"],
-        _TEXT["list-changes-changes-back-while"],
+        *_TEXT.situation("list-changes-back"),
         lambda at, later: [
             Pause("w2", at - 70, 170),
             Delay(90, "store", "w1", at - 60 + later, 45),
         ],
         after=(0, 15),
     ),
-    label=_TEXT["label-aba-problem"],
+    label="the ABA problem",
 )
 GRADED = (WHOLE, BACK, KEPT)
-HIDDEN = hidden(
-    RUNS, "mishaps by chance, hidden seeds", 3, *GRADED, label=_TEXT["label-random-faults-hidden"]
-)
+HIDDEN = hidden(RUNS, "mishaps by chance, hidden seeds", 3, *GRADED, label="random faults (hidden)")

@@ -45,7 +45,7 @@ def every_write_is_acknowledged(trace: Trace) -> Verdict:
         if op.status != "ok":
             said = f"{op.process} asked to add {op.value} at {op.call_ms:,.0f} ms, and got no “ok”"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-write-acknowledged"], label=label)
+    return Verdict(name, "ok", "Every write was acknowledged.", label=label)
 
 
 STORE = Setting(
@@ -78,94 +78,73 @@ def _writer_step(id: str, cls: str, *chosen: Situation) -> Check:
 
 ADDS_MILK = (publish(20, 1, MILK),)
 ADDS_BOTH = (*ADDS_MILK, publish(40, 2, BOTH))
-NO_ENTRY_FOR_HEAD = _TEXT["no-entry-for-head"]
-PIN_KEYS = _TEXT["pin-keys"]
+NO_ENTRY_FOR_HEAD = _TEXT.hint("no-entry-for-head")
+PIN_KEYS = _TEXT.hint("pin-keys")
 
-FIRST_READ = Situation(_TEXT["run-r1-reads-list"], _TEXT["first-read"])
-TWO_ITEMS = _script(
-    _TEXT["run-w1-adds-two"],
-    _TEXT["two-items"],
-    w1=ADDS_BOTH,
-    r1=(read(10), read(30), read(50)),
-)
-SNAPSHOT = _script(
-    _TEXT["run-list-changes-between"],
-    _TEXT["snapshot"],
-    w1=ADDS_BOTH,
-    r1=(read(30), read(50, 2)),
-)
+FIRST_READ = Situation(*_TEXT.situation("first-read"))
+TWO_ITEMS = _script(*_TEXT.situation("two-items"), w1=ADDS_BOTH, r1=(read(10), read(30), read(50)))
+SNAPSHOT = _script(*_TEXT.situation("snapshot"), w1=ADDS_BOTH, r1=(read(30), read(50, 2)))
 EVERY_VERSION = _script(
-    _TEXT["run-r1-asks-every"],
-    _TEXT["every-version"],
+    *_TEXT.situation("every-version"),
     w1=ADDS_BOTH,
     r1=(read(10, 1), read(30, 1), read(50, 3), read(55, 2), read(60, 1), read(65, 9), read(70)),
 )
-RACE = _script(
-    _TEXT["run-two-writers-start"],
-    _TEXT["race"],
-    w1=ADDS_MILK,
-    w2=(publish(25, 1, TEA),),
-    r1=(read(35),),
-)
+RACE = _script(*_TEXT.situation("race"), w1=ADDS_MILK, w2=(publish(25, 1, TEA),), r1=(read(35),))
 RETRY = _script(
-    _TEXT["run-rejected-writer-tries"],
-    _TEXT["retry"],
+    *_TEXT.situation("retry"),
     w1=ADDS_MILK,
     w2=(publish(25, 1, TEA), publish(40, 2, BOTH), publish(50, 9, TEA)),
     r1=(read(35), read(60), read(65, 2)),
 )
 ABA = _script(
-    _TEXT["run-list-changes-changes-back"],
-    _TEXT["aba"],
-    w1=(*ADDS_MILK, publish(30, 2, ())),
-    w2=(publish(40, 1, TEA),),
+    *_TEXT.situation("aba"), w1=(*ADDS_MILK, publish(30, 2, ())), w2=(publish(40, 1, TEA),)
 )
 OLD_VERSIONS = _script(
-    _TEXT["run-nobody-needs-old"], NO_ENTRY_FOR_HEAD, w1=ADDS_BOTH, r1=(read(190, 1),)
+    _TEXT.name("old-versions"), NO_ENTRY_FOR_HEAD, w1=ADDS_BOTH, r1=(read(190, 1),)
 )
 LONG_LIVED = _script(
-    _TEXT["run-version-newest-long"],
+    _TEXT.name("long-lived"),
     NO_ENTRY_FOR_HEAD,
     w1=(*ADDS_MILK, publish(180, 2, BOTH)),
     r1=(read(115, 1), read(165, 1), read(170, 2), read(275, 2), read(325, 2), read(330, 3)),
 )
 SLOW_READER = _script(
-    _TEXT["run-reader-slower-than"],
+    _TEXT.name("slow-reader"),
     PIN_KEYS,
     w1=ADDS_MILK,
     r1=(read(10), read(170, 1), done(180, 1), read(230, 1)),
 )
 PINS = (
     _script(
-        _TEXT["run-two-readers-pin"],
+        _TEXT.name("shared-pin"),
         PIN_KEYS,
         w1=ADDS_MILK,
         r1=(read(10), done(50, 1), done(55, 1)),
         r2=(read(15), read(150, 1), done(155, 1), read(205, 1)),
     ),
     _script(
-        _TEXT["run-one-reader-pins"],
+        _TEXT.name("one-reader-pins-two-versions"),
         PIN_KEYS,
         w1=ADDS_BOTH,
         r1=(read(10), read(30), read(150, 1), done(155, 1), read(200, 1), read(205, 2)),
     ),
     _script(
-        _TEXT["run-reader-names-versions"],
+        _TEXT.name("unpinned-reader"),
         PIN_KEYS,
         w1=ADDS_BOTH,
         r1=(read(25, 1), read(30, 2), read(170, 1), read(190, 2)),
     ),
     _script(
-        _TEXT["run-reader-done-before"],
+        _TEXT.name("reader-done-early"),
         PIN_KEYS,
         w1=ADDS_MILK,
         r1=(read(10), done(15, 1), read(115, 1), read(165, 1), read(170, 2)),
     ),
 )
-LEASE_ADVICE = _TEXT["lease-advice"]
+LEASE_ADVICE = _TEXT.hint("lease-advice")
 DEAD_READER = replace(
     _script(
-        _TEXT["run-reader-crashes-before"],
+        _TEXT.name("reader-crashes-before-sends-done"),
         LEASE_ADVICE,
         w1=ADDS_MILK,
         r1=(read(10),),
@@ -175,58 +154,56 @@ DEAD_READER = replace(
 )
 LEASES = (
     _script(
-        _TEXT["run-reader-reads-newest"],
+        _TEXT.name("repeated-read"),
         LEASE_ADVICE,
         w1=(publish(160, 1, MILK),),
         r1=(read(10), read(150), read(345, 1), read(395, 1)),
     ),
     _script(
-        _TEXT["run-snapshot-read-arrives"],
+        _TEXT.name("read-at-lease-end"),
         LEASE_ADVICE,
         w1=ADDS_MILK,
         r1=(read(10), read(205, 1), read(255, 1)),
     ),
 )
 
-NOT_PENDING = _TEXT["not-pending"]
+NOT_PENDING = _TEXT.hint("not-pending")
 TOGETHER = _writes(70, ann={"milk": 20}, bob={"tea": 21})
-COLLISION = Situation(_TEXT["run-ann-bob-add"], NOT_PENDING, setting=TOGETHER)
+COLLISION = Situation(_TEXT.name("collision"), NOT_PENDING, setting=TOGETHER)
 SEVERAL = Situation(
-    _TEXT["run-ann-bob-add-several"],
+    _TEXT.name("several"),
     NOT_PENDING,
     setting=_writes(170, ann={"milk": 20, "eggs": 60, "jam": 110}, bob={"tea": 21, "rice": 59}),
 )
 REPLIES_TWICE = Situation(
-    _TEXT["run-store-replies-arrive"],
-    NOT_PENDING,
-    lambda at: [Duplicate(1.0, "store", "w1", 0, 60)],
+    _TEXT.name("replies-twice"), NOT_PENDING, lambda at: [Duplicate(1.0, "store", "w1", 0, 60)]
 )
 LATE_PAGE = Situation(
-    _TEXT["run-delayed-page-arrives"],
+    _TEXT.name("late-page"),
     NOT_PENDING,
     lambda at: [Delay(240, "store", "w1", 23, 2)],
     setting=_writes(290, ann={"milk": 20, "eggs": 220}, bob={"tea": 60}),
 )
 DUPLICATE_PUBLISH = Situation(
-    _TEXT["run-publish-arrives-twice"],
+    _TEXT.name("duplicate-publish"),
     NOT_PENDING,
     lambda at: [Duplicate(1.0, "w1", "store", 25, 2), Reorder(40, "store", "w1", 27, 2)],
     setting=_writes(100, ann={"milk": 20}, bob={"tea": 70}),
 )
 NOT_THE_LAST = replace(
     DUPLICATE_PUBLISH,
-    name=_TEXT["run-bob-adds-item"],
+    name=_TEXT.name("not-the-last"),
     setting=_writes(120, ann={"milk": 20}, bob={"tea": 25}),
 )
 LATE_REPLY = Situation(
-    _TEXT["run-reply-arrives-after"],
+    _TEXT.name("late-reply"),
     NOT_PENDING,
     lambda at: [Delay(194, "store", "w1", 27, 2)],
     setting=_writes(260, ann={"milk": 20, "eggs": 220}, bob={"tea": 60}),
 )
 LATE_REPLY_TO_LOSER = replace(
     LATE_REPLY,
-    name=_TEXT["run-late-reply-arrives"],
+    name=_TEXT.name("late-reply-to-loser"),
     faults=lambda at: [Delay(197, "store", "w1", 27, 2)],
     setting=_writes(270, ann={"milk": 20, "eggs": 220}, bob={"tea": 219}),
 )

@@ -6,14 +6,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from dsviz.concepts.leader_follower_replication.lab._steps import FAILOVER, Elections, small
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, fault, holds, in_flight
 from dsviz.sim.faults import Crash, Cut, Restart
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
@@ -25,7 +24,7 @@ def _without_reader(classes: Classes, writes: Sequence[float], elections: Electi
 def _failover(classes: Classes) -> Scenario:
     made = _without_reader(classes, (20, 42, 95), FAILOVER)
     faults = (Cut("a", "b", 40, 12), Cut("a", "c", 40, 12), Crash("a", 52), Restart("a", 112))
-    return replace(made, name=_TEXT["run-finished-cluster"], faults=faults)
+    return replace(made, name="The finished cluster", faults=faults)
 
 
 def _writes(classes: Classes) -> Scenario:

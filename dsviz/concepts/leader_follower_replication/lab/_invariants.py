@@ -10,10 +10,8 @@ from typing import Any
 
 from dsviz.check.timeline import Saved, Step, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 MATCHING = "a follower acknowledges only matching entries"
 SAVED = "entries are saved before they are announced"
 REPLICATED = "ok waits for a follower"
@@ -42,7 +40,7 @@ def _first_violation(trace: Trace, cluster: _Cluster) -> Verdict:
         verdict = cluster.follow(step)
         if verdict is not None:
             return verdict
-    return Verdict(MATCHING, "ok", _TEXT["ok-every-acknowledgment-true"])
+    return Verdict(MATCHING, "ok", "Every acknowledgment was true, and stayed true.")
 
 
 def _entries(msg: Message) -> dict[int, Any]:

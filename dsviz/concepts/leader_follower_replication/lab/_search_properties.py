@@ -17,10 +17,8 @@ from dsviz.concepts.leader_follower_replication.lab._invariants import (
     _entries,
 )
 from dsviz.concepts.leader_follower_replication.lab._step_properties import DESCRIBED
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 ADOPTED_MS = 6  # for adopting and saving an epoch, which a design may do in the background
 
 
@@ -63,11 +61,11 @@ def entries_are_durable(trace: Trace) -> Verdict:
                 if (value := values[index].get(its)) is None:
                     continue
                 if not durable.has(server, value):
-                    but = _TEXT["failed-but-no-sync"]
+                    but = "but no sync had completed since it stored that entry"
                     return step.violates(SAVED, f"{did} {value} at LSN {index + 1}", but)
                 if len(values[index]) > 1:  # a replaced entry has to be saved again if it returns
                     durable.forget(server, set(values[index].values()) - {value})
-    return Verdict(SAVED, "ok", _TEXT["ok-every-entry-durable"])
+    return Verdict(SAVED, "ok", "Every entry was durable when it was sent or confirmed.")
 
 
 def logs_are_kept(trace: Trace) -> Verdict:
@@ -76,7 +74,7 @@ def logs_are_kept(trace: Trace) -> Verdict:
     for step in timeline(trace):
         if step.node in SERVERS and (verdict := logs.follow(step)) is not None:
             return verdict
-    return Verdict(KEPT, "ok", _TEXT["ok-every-server-kept"])
+    return Verdict(KEPT, "ok", "Every server kept the entries that it had sent or confirmed.")
 
 
 def _epochs_in(msg: Message) -> dict[int, Any]:
@@ -122,7 +120,7 @@ class _Logs:
 
     def _lost(self, step: Step, index: int) -> Verdict:
         did = f"lacked the entry of epoch {self.held[step.node][index]} at LSN {index + 1}"
-        but = _TEXT["failed-although-sent-or"]
+        but = "although it had sent or confirmed it, and no leader had sent a different one"
         return step.violates(KEPT, did, but)
 
     def _send(self, step: Step) -> Verdict | None:
@@ -151,7 +149,7 @@ class _Logs:
             if (right := self.values.get((index, its), value)) != value:
                 return step.violates(MATCHING, did, f"but the leader's entry is {right}")
             if index and self.previous.get((index, its), before) != before:
-                return step.violates(MATCHING, did, _TEXT["failed-after-entry-no"])
+                return step.violates(MATCHING, did, "after an entry that no leader had before it")
         return None
 
 
@@ -175,9 +173,7 @@ def epochs_are_kept(trace: Trace) -> Verdict:
                 )
                 return step.violates(CURRENT, f"was in epoch {epochs[server]}", but)
             if epochs[server] == newest > 0 and not saved.has(server, newest):
-                return step.violates(
-                    CURRENT, f"was in epoch {newest}", _TEXT["failed-but-not-saved"]
-                )
+                return step.violates(CURRENT, f"was in epoch {newest}", "but had not saved it")
             if (epoch := field(step.data, "epoch", int)) is None:
                 continue
             saved.learn(server, [epoch])
@@ -196,4 +192,4 @@ def epochs_are_kept(trace: Trace) -> Verdict:
                 return step.violates(CURRENT, did, f"although it knew of epoch {epochs[server]}")
         elif step.what == "state" and server in SERVERS and isinstance(step.data.get("epoch"), int):
             epochs[server] = step.data["epoch"]
-    return Verdict(CURRENT, "ok", _TEXT["ok-every-server-kept-newest"])
+    return Verdict(CURRENT, "ok", "Every server kept the newest epoch, and ignored older ones.")

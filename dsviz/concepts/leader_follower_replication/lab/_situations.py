@@ -23,7 +23,7 @@ _TEXT = feedback_text(__file__)
 # Each situation strikes 1 ms after a write was sent, at every seed: it is a matter of single ms.
 RUNS = Setting(cluster, JUDGED, ("Replica",), begin=151.0, spread=1)
 
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
+CALM = Situation(_TEXT.name("calm"), _TEXT.hint("copies-at-ack"))
 #: The adversary reads a run as it is, so it also needs the names of version 1.
 REPLICATION = ("entries", "ack", "reject", "append", "have", "differ")
 AIMED = Attack(
@@ -44,15 +44,14 @@ AIMED = Attack(
     (
         CALM,
         Situation(
-            _TEXT["run-leader-cut-off"],
+            _TEXT.name("leader-cut-off"),
             "",
             lambda at: [Partition(("a",), ("b", "c", "ctl"), at, 110)],
         ),
     ),
 )
 LOST_ACKS = Situation(
-    _TEXT["run-follower-acks-lost"],
-    _TEXT["lost-acks"],
+    *_TEXT.situation("lost-acks"),
     lambda at: [Cut("a", "c", at, 35), Cut("b", "a", at, 27), Crash("a", at + 35)],
 )
 STAYS = situations(
@@ -61,41 +60,36 @@ STAYS = situations(
     3,
     CALM,
     Situation(
-        _TEXT["run-leader-crashes"],
-        _TEXT["leader-crashes"],
+        *_TEXT.situation("plain-failover"),
         lambda at, later: [Crash("a", at + later)],
-        after=(0, 3, 9),
+        after=(0, 3, 9)
     ),
     Situation(
-        _TEXT["run-follower-restarts-leader"],
-        _TEXT["follower-restarts-then-leader-crashes"],
+        *_TEXT.situation("restart-then-failover"),
         lambda at: [Crash("b", at), Restart("b", at + 5), Crash("a", at + 24), Crash("c", at + 24),
-                    Restart("c", at + 60)],
+                    Restart("c", at + 60)]
     ),
     Situation(
-        _TEXT["run-both-followers-lose"],
-        _TEXT["both-followers-lose-power"],
+        *_TEXT.situation("both-followers-lose-power"),
         lambda at, later: [
             PowerLoss("b", at + later), PowerLoss("c", at + later), Crash("a", at + later + 4),
             Restart("b", at + later + 12), Restart("c", at + later + 12),
         ],
-        after=(4.5, 6.5),
+        after=(4.5, 6.5)
     ),
     Situation(
-        _TEXT["run-leader-loses-power"],
-        _TEXT["leader-loses-power"],
+        *_TEXT.situation("leader-loses-power"),
         lambda at, later: [
             Cut("a", "c", at, later), PowerLoss("a", at + later), Crash("b", at + later),
             Restart("a", at + later + 10),
         ],
-        after=(38,),
+        after=(38,)
     ),
     LOST_ACKS,
-    label=_TEXT["label-acknowledged-writes-survive"],
+    label="acknowledged writes survive"
 )  # fmt: skip
 STALE_ACK = Situation(
-    _TEXT["run-reply-from-earlier"],
-    _TEXT["stale-ack"],
+    *_TEXT.situation("stale-ack"),
     lambda at: [
         Partition(("a",), ("b", "c"), 100, 95),  # only a has x1 to x3
         Partition(("c",), ("a", "b"), 100, 215),  # only c has y
@@ -103,11 +97,10 @@ STALE_ACK = Situation(
         Cut("c", "b", 315, 100),
         Cut("a", "b", 415, 100), Cut("a", "c", 415, 100),  # only a has v
     ],
-    setting=replace(RUNS, cluster=reelected),
+    setting=replace(RUNS, cluster=reelected)
 )  # fmt: skip
 REELECTED = Situation(
-    _TEXT["run-leader-reelected-after"],
-    _TEXT["reelected"],
+    *_TEXT.situation("reelected"),
     lambda at: [
         Partition(("a",), ("b", "c"), 100, 95),  # only a has x1 to x3
         Partition(("c",), ("a", "b"), 100, 215),  # b confirms them, and y will replace them
@@ -115,11 +108,10 @@ REELECTED = Situation(
         Cut("a", "b", 415, 100),
         Delay(40, "c", "a", 415, 60),  # a reply that does not cover v arrives after v
     ],
-    setting=replace(RUNS, cluster=reelected),
+    setting=replace(RUNS, cluster=reelected)
 )  # fmt: skip
 HIGHER_EPOCH = Situation(
-    _TEXT["run-follower-conflicting-entry"],
-    _TEXT["higher-epoch"],
+    *_TEXT.situation("higher-epoch"),
     lambda at: [
         Partition(("a",), ("b", "c"), 100, 95),  # only a has x1 to x3, from epoch 1
         Partition(("c",), ("a", "b"), 100, 105),  # only c has y, from epoch 2, when a leads again
@@ -127,70 +119,62 @@ HIGHER_EPOCH = Situation(
     setting=replace(RUNS, cluster=inspected),
 )
 FIRST_ENTRY = Situation(
-    _TEXT["run-follower-first-entry"],
-    _TEXT["first-entry"],
+    *_TEXT.situation("first-entry"),
     lambda at: [
         Cut("a", "b", 45, 15), Cut("a", "c", 45, 15), Crash("a", 60),  # only a has w0
         Crash("c", 220), Restart("a", 220),  # b takes over, and needs a as its follower
-    ],
+    ]
 )  # fmt: skip
 AGREES = situations(
     replace(RUNS, promises=(*JUDGED, confirmed_entries_match)),
     "logs agree",
     2,
     Situation(
-        _TEXT["run-follower-down"],
-        _TEXT["follower-was-down"],
-        lambda at: [Crash("c", at), Crash("a", at + 60), Restart("c", at + 60)],
+        *_TEXT.situation("follower-was-down"),
+        lambda at: [Crash("c", at), Crash("a", at + 60), Restart("c", at + 60)]
     ),
     Situation(
-        _TEXT["run-old-leader-returns"],
-        _TEXT["old-leader-returns-before-new"],
+        *_TEXT.situation("old-leader-returns-early"),
         lambda at, later: [Partition(("a",), ("b", "c", "ctl"), at, later)],
-        after=(85, 95, 105),
+        after=(85, 95, 105)
     ),
     Situation(
-        _TEXT["run-leader-cut-off-comes"],
-        _TEXT["leader-cut-off-comes-back"],
+        *_TEXT.situation("leader-leads-again"),
         lambda at, later: [
             Partition(("a",), ("b", "c", "ctl"), at, 110),
             Cut("c", "b", at + 125, later - 125), Crash("c", at + later),
         ],
-        after=(165, 195),
+        after=(165, 195)
     ),
     Situation(
-        _TEXT["run-old-message-arrives"],
-        _TEXT["old-message-arrives-late"],
+        *_TEXT.situation("old-message-arrives-late"),
         lambda at, later: [
             Cut("a", "c", at, later), Delay(45, "a", "b", at, 30), Crash("a", at + later),
         ],
-        after=(58, 76),
+        after=(58, 76)
     ),
     Situation(
-        _TEXT["run-former-leader-message"],
-        _TEXT["former-leader-message-arrives-late"],
+        *_TEXT.situation("former-leader-message-arrives-late"),
         lambda at, later: [
             Cut("a", "c", at, 30), Delay(190, "a", "b", at, 30), Crash("a", at + 30),
             Crash("c", at + later), Restart("a", at + later),
         ],
-        after=(204, 218),
+        after=(204, 218)
     ),
     Situation(
-        _TEXT["run-three-leaders-one"],
-        _TEXT["three-leaders-one-after-other"],
+        *_TEXT.situation("three-leaders-one-after-other"),
         lambda at: [
             Cut("a", "b", at, 80), Cut("a", "c", at, 80), Crash("a", at + 80),
             Crash("c", at + 245), Restart("a", at + 245),
             Crash("b", at + 390), Restart("c", at + 400),
-        ],
+        ]
     ),
     Situation(
-        _TEXT["run-follower-learns-new"],
-        _TEXT["follower-learns-new-epoch-only"],
+        *_TEXT.situation("epoch-from-new-leader"),
         lambda at: [
             Cut("ctl", "b", at, 260), Cut("a", "ctl", at, 90), Cut("a", "c", at, 130),
             Delay(170, "a", "b", at, 90),
-        ],
+        ]
     ),
     STALE_ACK,
     AIMED,
@@ -204,5 +188,5 @@ STORM = Schedule(
 )  # fmt: skip
 HIDDEN = hidden(
     RUNS, "mishaps by chance, hidden seeds", 3, STORM, STAYS, AGREES,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds"
 )  # fmt: skip

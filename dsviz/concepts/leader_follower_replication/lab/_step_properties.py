@@ -11,12 +11,10 @@ from typing import Any
 from dsviz.check.timeline import Saved, field, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.leader_follower_replication.lab._invariants import CURRENT, MATCHING, SAVED
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Message, Trace
 from dsviz.trace._history import Operation
 
-_TEXT = feedback_text(__file__)
 APPENDED = "writes are appended"
 DESCRIBED = "messages describe the leader's log"
 EXACT = "an ack covers exactly its message"
@@ -53,7 +51,7 @@ def writes_are_appended(trace: Trace) -> Verdict:
         if op.status == "ok" and op.result not in (None, lsn):
             said = f"a acknowledged {op.value} with LSN {op.result}, but its LSN is {lsn}"
             return broken(APPENDED, trace, said, op)
-    return Verdict(APPENDED, "ok", _TEXT["ok-leader-appended-every"])
+    return Verdict(APPENDED, "ok", "The leader appended every write.")
 
 
 def saved_before_ok(trace: Trace) -> Verdict:
@@ -67,8 +65,8 @@ def saved_before_ok(trace: Trace) -> Verdict:
         elif step.sends("ok") and step.data.re in values:
             value = values[step.data.re]
             if not saved.has(step.node, value):
-                return step.violates(SAVED, f"acknowledged {value}", _TEXT["failed-before-saved"])
-    return Verdict(SAVED, "ok", _TEXT["ok-every-write-saved"])
+                return step.violates(SAVED, f"acknowledged {value}", "before it had saved it")
+    return Verdict(SAVED, "ok", "Every write was saved before it was acknowledged.")
 
 
 def messages_describe_the_log(trace: Trace) -> Verdict:
@@ -95,7 +93,7 @@ def messages_describe_the_log(trace: Trace) -> Verdict:
         if reached[follower] < len(log):
             said = f"a never sent {log[reached[follower]][1]} to {follower}"
             return broken(ANSWERED, trace, said)
-    return Verdict(DESCRIBED, "ok", _TEXT["ok-every-message-described"])
+    return Verdict(DESCRIBED, "ok", "Every message described the leader's log.")
 
 
 def sends_when_idle(trace: Trace) -> Verdict:
@@ -104,9 +102,9 @@ def sends_when_idle(trace: Trace) -> Verdict:
         if step.sends("entries"):
             break
         if step.receives("write"):
-            but = _TEXT["failed-but-sent-no"]
+            but = "but had sent no “entries” until then. Send one even if there is nothing new"
             return step.violates(DESCRIBED, "received its first write", but)
-    return Verdict(DESCRIBED, "ok", _TEXT["ok-leader-sent-message"])
+    return Verdict(DESCRIBED, "ok", "The leader sent a message even when nothing was new.")
 
 
 def acks_are_exact(trace: Trace) -> Verdict:
@@ -121,7 +119,7 @@ def acks_are_exact(trace: Trace) -> Verdict:
                 if step.field(name) != right:
                     did = f"sent “ack” with {name}={step.field(name)!r}"
                     return step.violates(EXACT, did, f"but its message calls for {name}={right}")
-    return Verdict(EXACT, "ok", _TEXT["ok-every-ack-covered"])
+    return Verdict(EXACT, "ok", "Every ack covered exactly its message.")
 
 
 def sends_only_what_is_missing(trace: Trace) -> Verdict:
@@ -134,7 +132,7 @@ def sends_only_what_is_missing(trace: Trace) -> Verdict:
             to = step.data.dst
             did = f"sent {to} the entries after LSN {step.field('after')}"
             return step.violates(ONLY_NEW, did, f"although {to} had confirmed LSN {confirmed[to]}")
-    return Verdict(ONLY_NEW, "ok", _TEXT["ok-leader-sent-only"])
+    return Verdict(ONLY_NEW, "ok", "The leader sent only what was not confirmed yet.")
 
 
 def acknowledged_once(trace: Trace) -> Verdict:
@@ -145,11 +143,9 @@ def acknowledged_once(trace: Trace) -> Verdict:
             values[step.data.id] = step.data.value
         elif step.sends("ok") and step.data.re in values:
             if step.data.re in answered:
-                return step.violates(
-                    ONCE, f"acknowledged {values[step.data.re]}", _TEXT["failed-second-time"]
-                )
+                return step.violates(ONCE, f"acknowledged {values[step.data.re]}", "a second time")
             answered.add(step.data.re)
-    return Verdict(ONCE, "ok", _TEXT["ok-no-write-acknowledged"])
+    return Verdict(ONCE, "ok", "No write was acknowledged twice.")
 
 
 def _acknowledged(trace: Trace, writes: list[Operation]) -> Verdict:
@@ -157,7 +153,7 @@ def _acknowledged(trace: Trace, writes: list[Operation]) -> Verdict:
         if op.status != "ok":
             said = f"write {op.value}, sent at {op.call_ms:,.0f} ms, was never acknowledged"
             return broken(ANSWERED, trace, said, op)
-    return Verdict(ANSWERED, "ok", _TEXT["ok-leader-acknowledges-writes"])
+    return Verdict(ANSWERED, "ok", "The leader acknowledges writes.")
 
 
 def every_write_is_acknowledged(trace: Trace) -> Verdict:
@@ -180,7 +176,7 @@ def followers_catch_up(trace: Trace) -> Verdict:
             if _plain(op.result) != right:
                 said = f"{server} ends with the log {_plain(op.result)}, but the leader, "
                 return broken(CAUGHT_UP, trace, f"{said}{leads[-1]}, has {right}", op)
-    return Verdict(CAUGHT_UP, "ok", _TEXT["ok-every-running-server"])
+    return Verdict(CAUGHT_UP, "ok", "Every running server has the leader's log.")
 
 
 def confirmed_entries_match(trace: Trace) -> Verdict:
@@ -201,7 +197,7 @@ def confirmed_entries_match(trace: Trace) -> Verdict:
             if own != right:
                 said = f"but its log starts with {own}, and that of {leader} with {right}"
                 return step.violates(MATCHING, f"confirmed LSN {lsn} to {leader}", said)
-    return Verdict(MATCHING, "ok", _TEXT["ok-every-follower-entries"])
+    return Verdict(MATCHING, "ok", "Every follower has the entries that it confirmed.")
 
 
 def one_leader_per_epoch(trace: Trace) -> Verdict:
@@ -212,8 +208,8 @@ def one_leader_per_epoch(trace: Trace) -> Verdict:
             leaders[step.data.epoch] = step.data.leader
         elif step.sends("entries") and leaders.get(epoch := step.field("epoch")) != step.node:
             did = f"sent entries in epoch {epoch}"
-            return step.violates(ONE_LEADER, did, _TEXT["failed-although-not-leader"])
-    return Verdict(ONE_LEADER, "ok", _TEXT["ok-only-leader-epoch"])
+            return step.violates(ONE_LEADER, did, "although it is not the leader of that epoch")
+    return Verdict(ONE_LEADER, "ok", "Only the leader of an epoch sent entries in it.")
 
 
 def followers_reply(trace: Trace) -> Verdict:
@@ -223,8 +219,8 @@ def followers_reply(trace: Trace) -> Verdict:
     for step in steps:
         in_time = step.time < trace.duration - 5  # otherwise its sync may outlast the run
         if step.receives("entries") and in_time and step.event not in answered:
-            return step.violates(EXACT, "received “entries”", _TEXT["failed-but-sent-no-ack"])
-    return Verdict(EXACT, "ok", _TEXT["ok-every-message-got"])
+            return step.violates(EXACT, "received “entries”", "but sent no “ack”")
+    return Verdict(EXACT, "ok", "Every message got its ack.")
 
 
 def none_is_skipped(trace: Trace) -> Verdict:
@@ -241,7 +237,5 @@ def new_epochs_are_saved(trace: Trace) -> Verdict:
     handled = {step.event for step in steps if step.receives("entries")}
     for step in steps:
         if step.what == "state" and "epoch" in step.data and step.event in handled - wrote:
-            return step.violates(
-                CURRENT, f"adopted epoch {step.data['epoch']}", _TEXT["failed-without-saving"]
-            )
-    return Verdict(CURRENT, "ok", _TEXT["ok-every-new-epoch"])
+            return step.violates(CURRENT, f"adopted epoch {step.data['epoch']}", "without saving")
+    return Verdict(CURRENT, "ok", "Every new epoch was saved.")

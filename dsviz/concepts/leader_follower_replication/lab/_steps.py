@@ -57,7 +57,7 @@ def _runs(writes: Sequence[float], elections: Elections = (), *checked: Property
 def _situation(
     name: str, writes: Sequence[float], elections: Elections, *faults: Fault
 ) -> Situation:
-    advice = _TEXT["no-faults"]
+    advice = _TEXT.hint("compare-logs")
     return Situation(name, advice, lambda at: faults, setting=_runs(writes, elections))
 
 
@@ -73,26 +73,24 @@ def _isolated(server: str, at: float, ms: float) -> list[Fault]:
 THREE = (20, 42, 64)
 FAILOVER: Elections = ((65, "bc"),)  # the new leader is announced 15 ms later
 
-CALM = _situation(_TEXT["run-no-faults"], THREE, ())
-BURST = _situation(_TEXT["run-writes-arrive-close"], (20, 22, 24, 27, 42), ())
+CALM = _situation(_TEXT.name("no-faults"), THREE, ())
+BURST = _situation(_TEXT.name("burst"), (20, 22, 24, 27, 42), ())
 LEADER_RESTARTS = _situation(
-    _TEXT["run-leader-restarts"], (20, 64, 86), (), Crash("a", 35), Restart("a", 40)
+    _TEXT.name("leader-restarts"), (20, 64, 86), (), Crash("a", 35), Restart("a", 40)
 )
-LATE_ENTRIES = _situation(_TEXT["run-old-message-arrives"], THREE, (), Delay(55, "a", "b", 15, 20))
-LATE_ACKS = _situation(_TEXT["run-old-ack-arrives"], THREE, (), Delay(45, "b", "a", 15, 20))
+LATE_ENTRIES = _situation(_TEXT.name("late-entries"), THREE, (), Delay(55, "a", "b", 15, 20))
+LATE_ACKS = _situation(_TEXT.name("late-acks"), THREE, (), Delay(45, "b", "a", 15, 20))
 OVERLAP = replace(
-    _situation(_TEXT["run-b-acks-w2"], THREE, (),
+    _situation(_TEXT.name("overlapping-resend"), THREE, (),
                Cut("b", "a", 40, 30)),
-    advice=_TEXT["overlap"],
+    advice=_TEXT.hint("overlap")
 )  # fmt: skip
-DUPLICATES = _situation(
-    _TEXT["run-messages-arrive-twice"], THREE, (), Duplicate(1.0, "a", "b", 15, 60)
-)
-LOST_ENTRIES = _situation(_TEXT["run-leader-messages-lost"], THREE, (), *_isolated("a", 15, 40))
-ONE_FOLLOWER = _situation(_TEXT["run-one-follower-down"], THREE, (), Crash("c", 10))
+DUPLICATES = _situation(_TEXT.name("duplicates"), THREE, (), Duplicate(1.0, "a", "b", 15, 60))
+LOST_ENTRIES = _situation(_TEXT.name("lost-entries"), THREE, (), *_isolated("a", 15, 40))
+ONE_FOLLOWER = _situation(_TEXT.name("one-follower"), THREE, (), Crash("c", 10))
 LEADER_CRASHES = _situation(
-    _TEXT["run-leader-crashes-before"],
-    (20, 42, 95), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55),
+    _TEXT.name("leader-crashes"),
+    (20, 42, 95), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55)
 )  # fmt: skip
 GAPS = tuple(
     _situation(
@@ -105,12 +103,12 @@ GAPS = tuple(
     )
 )  # fmt: skip
 RETURNS = _situation(
-    _TEXT["run-former-leader-returns"],
-    (20, 38, 42, 46, 95, 130), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55), Restart("a", 110),
+    _TEXT.name("returns"),
+    (20, 38, 42, 46, 95, 130), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55), Restart("a", 110)
 )  # fmt: skip
 RETURNS_EARLY = _situation(
-    _TEXT["run-former-leader-returns-before"],
-    (20, 42, 130), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55), Restart("a", 90),
+    _TEXT.name("returns-early"),
+    (20, 42, 130), FAILOVER, *_isolated("a", 35, 20), Crash("a", 55), Restart("a", 90)
 )  # fmt: skip
 RETURNS_LATE = tuple(
     _situation(
@@ -133,20 +131,20 @@ RETURNS_AS_LEADER = replace(
     setting=_runs((20, 42, 95, 170), (*FAILOVER, (120, "ab"))),
 )  # fmt: skip
 OLD_LEADER = _situation(
-    _TEXT["run-former-leader-message"],
-    (20, 42, 95, 150), FAILOVER, Delay(80, "a", "b", 43, 5), Cut("a", "c", 43, 5), Crash("a", 48),
+    _TEXT.name("old-leader"),
+    (20, 42, 95, 150), FAILOVER, Delay(80, "a", "b", 43, 5), Cut("a", "c", 43, 5), Crash("a", 48)
 )  # fmt: skip
 UNINFORMED_FOLLOWER = _situation(
-    _TEXT["run-b-learns-new"],
-    (20, 95, 150), ((65, "ac"),), Cut("ctl", "b", 45, 170), Delay(80, "a", "b", 35, 20),
+    _TEXT.name("uninformed-follower"),
+    (20, 95, 150), ((65, "ac"),), Cut("ctl", "b", 45, 170), Delay(80, "a", "b", 35, 20)
 )  # fmt: skip
 UNINFORMED_AND_BEHIND = _situation(
-    _TEXT["run-b-learns-new-epoch"],
-    (20, 95, 150), ((65, "ac"),), Cut("ctl", "b", 45, 170), Cut("a", "b", 15, 75),
+    _TEXT.name("uninformed-and-behind"),
+    (20, 95, 150), ((65, "ac"),), Cut("ctl", "b", 45, 170), Cut("a", "b", 15, 75)
 )  # fmt: skip
 UNINFORMED_LEADER = _situation(
-    _TEXT["run-learns-new-epoch"],
-    (20, 95, 150), FAILOVER, Cut("ctl", "a", 45, 170),
+    _TEXT.name("uninformed-leader"),
+    (20, 95, 150), FAILOVER, Cut("ctl", "a", 45, 170)
 )  # fmt: skip
 LEADS_AGAIN = tuple(
     _situation(
@@ -159,7 +157,7 @@ LEADS_AGAIN = tuple(
     )
 )  # fmt: skip
 STILL_THERE = _situation(
-    _TEXT["run-leads-again-still"], (20, 42, 115), ((65, "ab"),), *_isolated("a", 35, 55)
+    _TEXT.name("still-there"), (20, 42, 115), ((65, "ab"),), *_isolated("a", 35, 55)
 )
 
 ASYNCHRONOUS = (checks.saved_before_ok, checks.every_write_is_acknowledged)
@@ -215,7 +213,7 @@ CHECKS = (
         "wait",
         _checking(promises.acked_records_survive, *SEMI_SYNCHRONOUS, checks.none_is_skipped),
         {"Replica": "SemiSyncLeader"},
-        replace(LEADER_CRASHES, advice=_TEXT["calm"]),
+        replace(LEADER_CRASHES, advice=_TEXT.hint("copies-at-ack")),
         BURST,
         LOST_ENTRIES,
         ONE_FOLLOWER,

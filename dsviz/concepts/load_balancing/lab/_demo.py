@@ -5,19 +5,18 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.concepts.load_balancing.lab._cluster import cluster
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import arrives, in_flight
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _failing_server(classes: Classes) -> Scenario:
     made = cluster(classes, 1, 0, ill={"s1": 70.0})
-    return replace(made, name=_TEXT["run-finished-balancer"], duration=360)
+    return replace(made, name="The finished balancer", duration=360)
 
 
 def _healthy(classes: Classes) -> Scenario:

@@ -13,11 +13,9 @@ from math import inf
 from typing import NamedTuple
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.deeds import SENT
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 SERVERS = ("s1", "s2", "s3", "s4", "s5", "s6")
 PATIENCE, LIMIT, REST = 40, 3, 100  # as the notebook gives them
 PRICE, MOST = 10, 30
@@ -113,7 +111,7 @@ def follows_the_steps(trace: Trace, step: int, spread: bool = False) -> Verdict:
         if step >= STEPS[name] and (spread or name != UNUSED):
             said = f"At {at:,.0f} ms {sentence}"
             return Verdict(name, "violated", said, at, (event,), label=LABELS.get(name, name))
-    return Verdict("follows the rules", "ok", _TEXT["ok-each-request-went"])
+    return Verdict("follows the rules", "ok", "Each request went to a server that could take it.")
 
 
 def _breaches(trace: Trace, step: int, spread: bool) -> Iterator[tuple[float, int, Breach]]:

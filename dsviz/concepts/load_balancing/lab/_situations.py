@@ -23,28 +23,14 @@ def failing(**ill: float) -> Setting:
     return replace(RUNS, cluster=partial(cluster, ill=ill))
 
 
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
-SLOW = Situation(
-    _TEXT["run-server-slow"],
-    _TEXT["slow"],
-    lambda at: [Slow("s2", 8, at, 200)],
-)
-AWAY = Situation(
-    _TEXT["run-server-crashes"],
-    _TEXT["away"],
-    lambda at: [Crash("s3", at), Restart("s3", at + 180)],
-)
-ILL = Situation(
-    "a server fails fast",
-    _TEXT["ill"],
-)
-MANY = Situation(
-    _TEXT["run-most-servers-fail"],
-    _TEXT["many"],
-)
+CALM = Situation(*_TEXT.situation("calm"))
+SLOW = Situation(*_TEXT.situation("slow"), lambda at: [Slow("s2", 8, at, 200)])
+AWAY = Situation(*_TEXT.situation("away"), lambda at: [Crash("s3", at), Restart("s3", at + 180)])
+ILL = Situation(*_TEXT.situation("ill"))
+MANY = Situation(*_TEXT.situation("many"))
 # It lasts long: servers are drawn by chance, and few choices show that only two were looked at.
 TWO_LEFT = Situation(
-    _TEXT["run-four-servers-down"],
+    _TEXT.name("two-left"),
     MANY.advice,
     lambda at: [
         fault for s in SERVERS[:4] for fault in (Crash(s, at + 200), Restart(s, at + 1400))
@@ -61,7 +47,7 @@ AIMED = Attack(
     )
 )
 # With exactly three servers ready, a miscount changes whether the others may be asked.
-THREE_LEFT = Situation("three servers fail fast", "", setting=failing(s1=500.0, s2=500.0, s3=500.0))
+THREE_LEFT = Situation(_TEXT.name("three-left"), "", setting=failing(s1=500.0, s2=500.0, s3=500.0))
 
 BUSY = situations(RUNS, "the less busy of two", 2, CALM, SLOW, label="two choices")
 RESTS = situations(
@@ -81,5 +67,5 @@ AGAIN = situations(RUNS, "another try, if it can help", 1, AWAY, label="retries"
 GRADED = (BUSY, RESTS, HALF, AGAIN)
 HIDDEN = hidden(
     failing(s6=150.0), "mishaps by chance, hidden seeds", 3, *GRADED,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults (hidden)"
 )  # fmt: skip

@@ -43,13 +43,13 @@ BRIEFLY = _fast("a server fails for a moment", failing(s1=30.0))
 THREE_FAIL = _fast("three servers fail fast", failing(**dict.fromkeys(SERVERS[:3], 300.0)))
 FOUR_FAIL = _fast("four servers fail fast", failing(**dict.fromkeys(SERVERS[:4], 900.0)))
 FIVE_FAIL = _fast("five servers fail fast", failing(**dict.fromkeys(SERVERS[:5], 200.0)))
-FLAKY = Situation(_TEXT["run-some-responses-lost"], "", lambda at: [Loss(0.15, "s2", "lb", 1, 800)])
+FLAKY = Situation(_TEXT.name("flaky"), "", lambda at: [Loss(0.15, "s2", "lb", 1, 800)])
 ONE_LOST = Situation(
-    _TEXT["run-response-lost"], "", lambda at: [Cut("s3", "lb", at, 20)], setting=STEADY
+    _TEXT.name("one-lost"), "", lambda at: [Cut("s3", "lb", at, 20)], setting=STEADY
 )
 DOWN = replace(AWAY, faults=lambda at: [Crash("s3", at), Restart("s3", at + 500)])
 FOUR_DOWN = Situation(
-    _TEXT["run-four-servers-down-2"],
+    _TEXT.name("four-down"),
     "",
     lambda at: [fault for s in SERVERS[:4] for fault in (Crash(s, at), Restart(s, at + 1000))],
 )

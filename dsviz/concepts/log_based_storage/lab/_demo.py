@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.concepts.log_based_storage.lab._steps import small_store
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import (
     Benchmark,
     Demo,
@@ -15,13 +15,12 @@ from dsviz.narration import answered, fault
 from dsviz.sim.faults import PowerLoss, Restart
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _power_loss(classes: Classes) -> Scenario:
     faults = (PowerLoss("s", 66), Restart("s", 70))
-    return replace(small_store(classes, 1, 70), name=_TEXT["run-finished-store"], faults=faults)
+    return replace(small_store(classes, 1, 70), name="The finished store", faults=faults)
 
 
 def _writes(classes: Classes) -> Scenario:

@@ -5,12 +5,10 @@ from __future__ import annotations
 from collections import Counter
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.sim.faults import PowerLoss
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 SEGMENT = 4  # records in a full segment
 STAYS = "a value that was read stays"
 SHORT = "full segments are closed"
@@ -37,7 +35,7 @@ def what_was_read_stays(trace: Trace) -> Verdict:
                 said = f"get {key} returned {seen.result} at {seen.return_ms:,.0f} ms, but the "
                 said += f"older {read.result} at {read.return_ms:,.0f} ms"
                 return broken(STAYS, trace, said, put, seen, read)
-    return Verdict(STAYS, "ok", _TEXT["ok-no-value-vanished"])
+    return Verdict(STAYS, "ok", "No value vanished after it was read.")
 
 
 def segments_are_closed(trace: Trace) -> Verdict:
@@ -67,4 +65,4 @@ def segments_are_closed(trace: Trace) -> Verdict:
                 said = f"s appended to {data} at {time:,.0f} ms, although it was full with "
                 said += f"{SEGMENT} records"
                 return Verdict(SHORT, "violated", said, time, (cause,))
-    return Verdict(SHORT, "ok", _TEXT["ok-no-segment-grew"])
+    return Verdict(SHORT, "ok", "No segment grew beyond its size.")

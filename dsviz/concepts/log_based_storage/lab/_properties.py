@@ -12,14 +12,11 @@ from dsviz.concepts.log_based_storage.lab._cluster import (
     WITHIN,
     WITHIN_CROWDED,
 )
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, PowerLoss, Restart
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def newest_value_counts(trace: Trace) -> Verdict:
@@ -29,8 +26,8 @@ def newest_value_counts(trace: Trace) -> Verdict:
         said = in_words(read, last).rstrip(".")
         said = said[0].lower() + said[1:]
         ops = (op for op in (last, read) if op)
-        return broken(name, trace, said, *ops, label=_TEXT["label-reads-return-latest"])
-    return Verdict(name, "ok", _TEXT["ok-every-read-returned"])
+        return broken(name, trace, said, *ops, label="reads return the latest value")
+    return Verdict(name, "ok", "Every read returned the latest value.")
 
 
 def it_fits(trace: Trace) -> Verdict:
@@ -44,9 +41,9 @@ def it_fits(trace: Trace) -> Verdict:
             trace,
             f"{held} on the disk, and only {ROOM} fit",
             worst,
-            label=_TEXT["label-records-fit-disk"],
+            label="the records fit on the disk",
         )
-    return Verdict("it fits", "ok", _TEXT["ok-records-always-fit"])
+    return Verdict("it fits", "ok", "The records always fit on the disk.")
 
 
 def goes_on(trace: Trace) -> Verdict:
@@ -66,10 +63,8 @@ def goes_on(trace: Trace) -> Verdict:
         calm = all(end < asked or due < begin for begin, end in away) and due < trace.duration
         if calm and (op.status != "ok" or (op.return_ms or 0.0) > due):
             said = f"{op.f} {op.key}, sent at {asked:,.0f} ms, had no answer by {due:,.0f} ms"
-            return broken(
-                "it goes on", trace, said, op, label=_TEXT["label-requests-answered-time"]
-            )
-    return Verdict("it goes on", "ok", _TEXT["ok-every-request-answered"])
+            return broken("it goes on", trace, said, op, label="requests are answered in time")
+    return Verdict("it goes on", "ok", "Every request was answered in time.")
 
 
 PROMISES = (
@@ -82,9 +77,11 @@ PROMISES = (
 )
 RULES = {
     "the newest value counts": Rule(1),
-    invariants.SHORT: Rule(2, _TEXT["rule-2-full-segments-closed"]),
+    invariants.SHORT: Rule(2, "How many records are in the active segment, even after a restart?"),
     "it fits": Rule(3),
-    invariants.STAYS: Rule(4, _TEXT["rule-4-value-was-read"]),
+    invariants.STAYS: Rule(
+        4, "Was that record durable when it was read, or only in the page cache?"
+    ),
     "it goes on": Rule(5),
     "no errors": Rule(6),
     "comes to rest": Rule(6),

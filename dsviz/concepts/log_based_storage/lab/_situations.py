@@ -18,36 +18,33 @@ RUNS = Setting(cluster, PROMISES, ("Store",), begin=150.0, spread=1)
 RUSH = replace(RUNS, cluster=partial(cluster, rush=120))
 QUIET = replace(RUNS, cluster=quiet)
 
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 STARTS = situations(
     RUNS,
     "it starts again",
     2,
     CALM,
     Situation(
-        "the store restarts after a compaction",
-        _TEXT["store-restarts-after-compaction"],
+        *_TEXT.situation("store-restarts-after-compaction"),
         lambda at, later: [Crash("s", at + later), Restart("s", at + later + 5)],
         after=(12.5, 24.5),
     ),
-    label=_TEXT["label-index-rebuilt-after"],
+    label="the index is rebuilt after a restart",
 )
 MERGES = situations(
     RUNS,
     "it may crash in a merge",
     1,
     Situation(
-        "the store crashes during a compaction",
-        _TEXT["store-crashes-during-compaction"],
+        *_TEXT.situation("store-crashes-during-compaction"),
         lambda at, later: [Crash("s", at + later), Restart("s", at + later + 5)],
         after=(1.5, 5.5, 8.5, 9.5, 10.5, 11.5),
     ),
     # The second fault strikes during the recovery from the first, or soon after it.
-    label=_TEXT["label-compaction-survives-crash"],
+    label="compaction survives a crash",
 )
 CRASH_THEN_POWER = Situation(
-    _TEXT["run-store-crashes-during"],
-    _TEXT["crash-then-power"],
+    *_TEXT.situation("crash-then-power"),
     lambda at, later: [
         Crash("s", at + later),
         Restart("s", at + later + 1),
@@ -62,40 +59,31 @@ POWER = situations(
     "it may lose its power",
     1,
     Situation(
-        _TEXT["run-power-fails"],
-        _TEXT["power-fails"],
+        *_TEXT.situation("power-fails"),
         lambda at, later: [PowerLoss("s", at + later), Restart("s", at + later + 5)],
         after=(-21.5, -10.5, 5.5, 9.5, 10.5, 11.5, 12.5, 13.5),
     ),
     CRASH_THEN_POWER,
-    label=_TEXT["label-writes-survive-power"],
+    label="writes survive a power loss",
 )
 FITS = situations(
     RUSH,
     "the disk is never too full",
     1,
+    Situation(*_TEXT.situation("writes-outpace-compaction")),
+    Situation(*_TEXT.situation("disk-full-of-live-keys"), setting=replace(RUNS, cluster=crowded)),
     Situation(
-        _TEXT["run-writes-arrive-faster"],
-        _TEXT["writes-arrive-faster-than-compaction"],
-    ),
-    Situation(
-        _TEXT["run-disk-fills-up"],
-        _TEXT["disk-fills-up-while-all"],
-        setting=replace(RUNS, cluster=crowded),
-    ),
-    Situation(
-        _TEXT["run-store-crashes-several"],
-        _TEXT["store-crashes-several-compactions-row"],
+        *_TEXT.situation("repeated-compaction-crashes"),
         lambda at: [
             fault
             for begin in (0, 34, 68, 102, 136, 170)
             for fault in (Crash("s", at + begin + 2), Restart("s", at + begin + 4))
         ],
     ),
-    label=_TEXT["label-disk-never-overflows"],
+    label="the disk never overflows",
 )
 
 GRADED = (STARTS, MERGES, FITS, POWER)
 HIDDEN = hidden(
-    RUNS, "mishaps by chance, hidden seeds", 3, *GRADED, label=_TEXT["label-random-faults-hidden"]
+    RUNS, "mishaps by chance, hidden seeds", 3, *GRADED, label="random faults, hidden seeds"
 )

@@ -7,12 +7,10 @@ from collections.abc import Callable, Iterable, Iterator
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.log_based_storage.lab._invariants import SEGMENT
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Property
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 Records = list[tuple[str, str | None]]
 Test = Callable[[Trace, list[int], dict[int, Records]], Iterator[str]]
 
@@ -28,7 +26,7 @@ def _inspecting(label: str) -> Callable[[Test], Property]:
                     segments = {number: [(k, v) for k, v in records] for number, records in files}
                     for said in test(trace, list(manifest), segments):
                         return broken(label, trace, said, op)
-            return Verdict(label, "ok", _TEXT["ok-segments-as-expected"])
+            return Verdict(label, "ok", "The segments are as expected.")
 
         return check
 

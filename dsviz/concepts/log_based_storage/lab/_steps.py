@@ -64,7 +64,7 @@ def all_are_answered(trace: Trace) -> Verdict:
         if op.status != "ok" and not trace.faults:
             said = f"{op.f} {op.key}, sent at {op.call_ms:,.0f} ms, was not answered with “ok”"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-request-answered-2"], label=label)
+    return Verdict(name, "ok", "Every request was answered.", label=label)
 
 
 def _small(until: float, *more: Property) -> Setting:
@@ -83,7 +83,7 @@ def _restart(kind: type[Crash | PowerLoss], at: float, ms: float) -> list[Fault]
 
 
 def _calm(advice: str) -> Situation:
-    return Situation(_TEXT["run-no-faults"], advice)
+    return Situation(_TEXT.name("no-faults"), advice)
 
 
 def _crash(name: str, advice: str, *times: float) -> Situation:
@@ -91,17 +91,17 @@ def _crash(name: str, advice: str, *times: float) -> Situation:
 
 
 def _power_loss(advice: str, *times: float) -> Situation:
-    return Situation(_TEXT["run-power-fails"], advice, partial(_restart, PowerLoss), after=times)
+    return Situation(_TEXT.name("power-loss"), advice, partial(_restart, PowerLoss), after=times)
 
 
 def _with(name: str) -> dict[str, str]:
     return {"Store": name}
 
 
-STILL_ANSWERS = _calm(_TEXT["still-answers"])
-ORDER = _TEXT["order"]
-RESTARTS = _crash("the store restarts after a compaction", ORDER, 75, 44)
-INSTALLING = _TEXT["installing"]
+STILL_ANSWERS = _calm(_TEXT.hint("still-answers"))
+ORDER = _TEXT.hint("order")
+RESTARTS = _crash(_TEXT.name("restarts"), ORDER, 75, 44)
+INSTALLING = _TEXT.hint("installing")
 DURING = (30.5, 34, 39.5, 40.5, 41.5, 42.5, 43.5, 69.5, 70.5, 71.5)
 
 TWO_FAULTS = replace(
@@ -116,65 +116,59 @@ CHECKS = (
         "put",
         _small(12, expected.log_is_complete),
         _with("BasicStore"),
-        _calm(_TEXT["no-faults"]),
+        _calm(_TEXT.hint("log-and-index")),
     ),
     step(
         "roll",
         _small(25, expected.log_is_complete, expected.segments_are_full),
         _with("SegmentedStore"),
-        _calm(_TEXT["no-faults-2"]),
+        _calm(_TEXT.hint("roll-segment")),
     ),
     step(
         "recover",
         _small(25),
         _with("RecoveringStore"),
-        _crash("the store crashes", _TEXT["store-crashes"], 29),
+        _crash(*_TEXT.situation("store-crashes"), 29),
         STILL_ANSWERS,
     ),
     step(
         "sync",
         _small(25),
         _with("DurableStore"),
-        _power_loss(_TEXT["power-fails-2"], 29, 3.5, 12.5, 17.5),
+        _power_loss(_TEXT.hint("sync-before-reply"), 29, 3.5, 12.5, 17.5),
         STILL_ANSWERS,
     ),
     step(
         "merge",
         _small(75, expected.outputs_are_merged, expected.log_is_complete),
         _with("MergingStore"),
-        _calm(_TEXT["no-faults-3"]),
+        _calm(_TEXT.hint("compaction-inputs")),
     ),
     step(
         "install",
         _small(75, expected.log_is_complete, expected.no_leftovers),
         _with("CompactingStore"),
-        _calm(_TEXT["no-faults-4"]),
+        _calm(_TEXT.hint("replace-inputs")),
     ),
     step(
         "install",
         _small(75),
         _with("CompactingStore"),
         RESTARTS,
-        _crash("the store crashes during a compaction", INSTALLING, *DURING),
+        _crash(_TEXT.name("store-crashes-during-compaction-in-step"), INSTALLING, *DURING),
         _power_loss(INSTALLING, *DURING),
     ),
     step(
         "tombstones",
         _small(75, expected.log_is_complete, expected.tombstones_are_dropped),
         _with("PurgingStore"),
-        _calm(_TEXT["no-faults-5"]),
+        _calm(_TEXT.hint("keep-tombstone")),
     ),
     step(
         "leftovers",
         _small(33, expected.no_leftovers),
         _with("TidyStore"),
-        _crash(
-            "the store crashes during a compaction",
-            _TEXT["store-crashes-during-compaction-2"],
-            35,
-            40.5,
-            41.5,
-        ),
+        _crash(*_TEXT.situation("store-crashes-during-compaction-in-leftovers"), 35, 40.5, 41.5),
         STILL_ANSWERS,
     ),
     step(
@@ -190,14 +184,9 @@ CHECKS = (
         RUNS,
         _with("Store"),
         Situation(
-            _TEXT["run-writes-arrive-faster"],
-            _TEXT["writes-arrive-faster-than-compaction-2"],
+            *_TEXT.situation("writes-outpace-compaction-in-step"),
             setting=replace(RUNS, cluster=crowded),
         ),
-        Situation(
-            _TEXT["run-puts-deletes-keep"],
-            _TEXT["puts-deletes-keep-arriving-quickly"],
-            setting=RUSH,
-        ),
+        Situation(*_TEXT.situation("puts-and-deletes-keep-arriving-quickly"), setting=RUSH),
     ),
 )

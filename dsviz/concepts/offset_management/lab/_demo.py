@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.concepts.offset_management.lab._cluster import EVERY, cluster, records_of
 from dsviz.concepts.offset_management.lab._steps import short_log
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import (
     Benchmark,
     Demo,
@@ -16,13 +16,12 @@ from dsviz.narration import arrives, in_flight
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _handover(classes: Classes) -> Scenario:
     return replace(
-        short_log(classes, 1, 0, ("c1", "c2")), name=_TEXT["run-finished-consumers"], duration=150
+        short_log(classes, 1, 0, ("c1", "c2")), name="The finished consumers", duration=150
     )
 
 

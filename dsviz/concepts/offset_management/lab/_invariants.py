@@ -7,10 +7,8 @@ from typing import Any
 
 from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 CONSUMERS, WORKERS = ("c1", "c2"), 4
 REPORTED_WITHIN = 70  # ms
 
@@ -76,9 +74,7 @@ class Consumer:
 
     def _releases(self, step: Step, epoch: Any, offset: Any) -> Verdict | None:
         if epoch not in self.revoked:
-            return step.violates(
-                HANDOVER, f"released epoch {epoch}", _TEXT["failed-which-not-revoked"]
-            )
+            return step.violates(HANDOVER, f"released epoch {epoch}", "which was not revoked")
         self.released.add(epoch)
         last = max((begun for its, begun in self.begun if its == epoch), default=-1)
         if isinstance(offset, int) and last >= offset:
@@ -104,4 +100,4 @@ def follows_the_protocol(trace: Trace) -> Verdict:
             consumers[step.node] = Consumer()
         elif (found := consumers[step.node].follow(step)) is not None:
             return found
-    return Verdict("follows the protocol", "ok", _TEXT["ok-every-message-followed"])
+    return Verdict("follows the protocol", "ok", "Every message followed the rules.")

@@ -6,13 +6,10 @@ from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.offset_management.lab import _invariants as invariants
 from dsviz.concepts.offset_management.lab._cluster import EVERY, WINDOW, WITHIN, records_of
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.deeds import sent
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Message, Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def effects(trace: Trace) -> list[Message]:
@@ -29,7 +26,7 @@ def _number(msg: Message) -> int:
     return msg.id
 
 
-@labeled(_TEXT["label-only-finished-work"])
+@labeled("only finished work is committed")
 def commits_are_true(trace: Trace) -> Verdict:
     """Check that all the records before a committed offset have been processed."""
     name, did, offsets = "the number is true", effects(trace), records_of(trace)
@@ -43,10 +40,10 @@ def commits_are_true(trace: Trace) -> Verdict:
                 said = f"{msg.src} committed {msg.offset} at {msg[4]:,.0f} ms"
                 said += f", and record {offset} was not finished"
                 return Verdict(name, "violated", said, msg[4], (msg.id,))
-    return Verdict(name, "ok", _TEXT["ok-only-finished-records"])
+    return Verdict(name, "ok", "Only finished records were committed.")
 
 
-@labeled(_TEXT["label-committed-offset-never"])
+@labeled("the committed offset never goes back")
 def never_back(trace: Trace) -> Verdict:
     """Check that the committed offset never goes back."""
     name, highest = "never back", 0
@@ -58,7 +55,7 @@ def never_back(trace: Trace) -> Verdict:
             return Verdict(name, "violated", said, at)
         else:
             highest = offset
-    return Verdict(name, "ok", _TEXT["ok-committed-offset-never"])
+    return Verdict(name, "ok", "The committed offset never decreased.")
 
 
 def stays_in_the_window(trace: Trace) -> Verdict:
@@ -74,10 +71,10 @@ def stays_in_the_window(trace: Trace) -> Verdict:
             return Verdict(name, "violated", said, msg[4], (msg.id,))
         if msg.kind == "done" and msg.offset in open_:
             open_.remove(msg.offset)
-    return Verdict(name, "ok", _TEXT["ok-every-record-started"])
+    return Verdict(name, "ok", "Every record started within the window.")
 
 
-@labeled(_TEXT["label-records-committed-time"])
+@labeled("records are committed on time")
 def goes_on(trace: Trace) -> Verdict:
     """Check that each record is committed in time after the last fault."""
     name, kept, since = "goes on", trace.shown("log", "committed"), last_fault(trace)
@@ -88,7 +85,7 @@ def goes_on(trace: Trace) -> Verdict:
             said = f"record {offset} arrived at {place * EVERY} ms, but was not committed by"
             said += f" {due:,.0f} ms: the committed offset was {committed}"
             return Verdict(name, "violated", said, due)
-    return Verdict(name, "ok", _TEXT["ok-every-record-committed"])
+    return Verdict(name, "ok", "Every record was committed on time.")
 
 
 JUDGED = (
@@ -103,13 +100,15 @@ RULES = {
     "the number is true": Rule(2),
     "never back": Rule(2),
     "stays in the window": Rule(4),
-    invariants.LIMITED: Rule(4, _TEXT["rule-4-most-four-records"]),
+    invariants.LIMITED: Rule(4, "Do you check for a free worker before each record?"),
     invariants.ONCE: Rule(1),
     invariants.HANDOVER: Rule(
         5,
-        _TEXT["rule-5-handover-clean"],
+        "Messages can be delayed. Do you release only your own epoch, and start nothing afterward?",
     ),
-    invariants.REPORTED: Rule(6, _TEXT["rule-6-missing-offset-reported"]),
+    invariants.REPORTED: Rule(
+        6, "Only None means that the offset is missing. Where is it safe to start?"
+    ),
     "goes on": Rule(3),
     "no errors": Rule(7),
     "comes to rest": Rule(7),

@@ -19,35 +19,23 @@ RUNS = Setting(partial(cluster, "Consumer", ("c1", "c2")), JUDGED, ("Consumer",)
 MOVING = replace(RUNS, cluster=back_and_forth)
 
 COUNTS = (
+    Situation(*_TEXT.situation("nothing-goes-wrong")),
     Situation(
-        _TEXT["run-nothing-goes-wrong"],
-        _TEXT["nothing-goes-wrong"],
+        *_TEXT.situation("consumer-crashes"), lambda at: [Crash("c1", at), Restart("c1", at + 10)]
     ),
     Situation(
-        _TEXT["run-consumer-crashes"],
-        _TEXT["consumer-crashes"],
-        lambda at: [Crash("c1", at), Restart("c1", at + 10)],
+        *_TEXT.situation("replies-to-polls-delayed"), lambda at: [Delay(35, "log", "c1", at, 60)]
     ),
     Situation(
-        _TEXT["run-replies-polls-delayed"],
-        _TEXT["replies-polls-delayed"],
-        lambda at: [Delay(35, "log", "c1", at, 60)],
-    ),
-    Situation(
-        _TEXT["run-reply-from-before"],
-        _TEXT["reply-from-before-crash-delayed"],
+        *_TEXT.situation("reply-from-before-crash-delayed"),
         # A slow record holds the committed offset back at this time.
         lambda at: [Delay(20, "log", "c1", 260, 20), Crash("c1", 280), Restart("c1", 282)],
     ),
 )
 SHARES = (
+    Situation(*_TEXT.situation("partition-handed-over")),
     Situation(
-        "the partition is handed over",
-        _TEXT["partition-handed-over"],
-    ),
-    Situation(
-        _TEXT["run-assignment-delayed"],
-        _TEXT["assignment-delayed"],
+        *_TEXT.situation("assignment-delayed"),
         lambda at: [
             Crash("c2", at),
             Restart("c2", at + 5),
@@ -56,8 +44,7 @@ SHARES = (
         ],
     ),
     Situation(
-        _TEXT["run-old-assignment-delayed"],
-        _TEXT["old-assignment-delayed"],
+        *_TEXT.situation("old-assignment-delayed"),
         lambda at, late: [
             Crash("c2", at),
             Restart("c2", at + 5),
@@ -68,21 +55,17 @@ SHARES = (
         after=(40, 47, 54),
     ),
     Situation(
-        _TEXT["run-consumer-pauses-another"],
-        _TEXT["consumer-pauses-another-takes-over"],
-        lambda at: [Pause("c2", at, 90)],
+        *_TEXT.situation("consumer-pauses-and-another-takes-over"), lambda at: [Pause("c2", at, 90)]
     ),
     Situation(
-        _TEXT["run-records-revoke-delayed"],
-        _TEXT["records-revoke-delayed"],
+        *_TEXT.situation("records-and-revoke-delayed"),
         lambda at, late: [Delay(late, "log", "c1", 50, 15)],
         after=(25, 350, 130),
         setting=MOVING,
     ),
 )
 REASSIGNED = Situation(
-    _TEXT["run-busy-consumer-pauses"],
-    _TEXT["reassigned"],
+    *_TEXT.situation("reassigned"),
     lambda at: [
         Cut("log", "c2", at, 100),  # builds a backlog, so records are waiting when c2 pauses
         Pause("c2", at + 117, 170),
@@ -91,23 +74,16 @@ REASSIGNED = Situation(
     setting=replace(RUNS, spread=1),
 )
 AFTER_RELEASE = Situation(
-    _TEXT["run-records-arrive-after"],
-    _TEXT["after-release"],
+    *_TEXT.situation("after-release"),
     lambda at: [Delay(100, "log", "c1", 50, 5)],  # the last reply before the first revoke
 )
 REVOKE_AFTER_CRASH = Situation(
-    _TEXT["run-revoke-from-before"],
-    _TEXT["revoke-after-crash"],
+    *_TEXT.situation("revoke-after-crash"),
     lambda at: [Delay(20, "log", "c1", 60, 30), Crash("c1", 65), Restart("c1", 70)],
 )
-FROM_ZERO = Situation(
-    _TEXT["run-log-starts-offset"],
-    _TEXT["from-zero"],
-    setting=replace(ALONE, cluster=new_log),
-)
+FROM_ZERO = Situation(*_TEXT.situation("from-zero"), setting=replace(ALONE, cluster=new_log))
 GONE = Situation(
-    _TEXT["run-committed-offset-expires"],
-    _TEXT["gone"],
+    *_TEXT.situation("gone"),
     lambda at: [
         *(Crash(name, at) for name in ("c1", "c2")),
         *(Restart(name, at + 115) for name in ("c1", "c2")),
@@ -129,7 +105,7 @@ AIMED = Attack(
     )
 )
 
-COUNTED = situations(ALONE, "the number is true", 2, *COUNTS, label=_TEXT["label-commits-safe"])
+COUNTED = situations(ALONE, "the number is true", 2, *COUNTS, label="commits are safe")
 SHARED = situations(
     RUNS,
     "the log changes hands",
@@ -139,12 +115,10 @@ SHARED = situations(
     REASSIGNED,
     AFTER_RELEASE,
     REVOKE_AFTER_CRASH,
-    label=_TEXT["label-handovers-safe"],
+    label="handovers are safe",
 )
-FOUND = situations(
-    RUNS, "a lost offset", 1, GONE, FROM_ZERO, label=_TEXT["label-missing-offset-handled"]
-)
+FOUND = situations(RUNS, "a lost offset", 1, GONE, FROM_ZERO, label="a missing offset is handled")
 GRADED = (COUNTED, SHARED, FOUND)
 HIDDEN = hidden(
-    RUNS, "mishaps by chance, hidden seeds", 3, *GRADED, label=_TEXT["label-random-faults-hidden"]
+    RUNS, "mishaps by chance, hidden seeds", 3, *GRADED, label="random faults, hidden seeds"
 )

@@ -64,7 +64,7 @@ def all_are_processed(trace: Trace) -> Verdict:
         if offset not in done:
             said = f"record {offset} had not been processed by {trace.duration:,.0f} ms"
             return Verdict(name, "violated", said, trace.duration, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-record-processed"], label=label)
+    return Verdict(name, "ok", "Every record was processed.", label=label)
 
 
 def no_record_is_skipped(trace: Trace) -> Verdict:
@@ -79,7 +79,7 @@ def no_record_is_skipped(trace: Trace) -> Verdict:
                 did = f"started record {one.data.offset}"
                 return one.violates(name, did, f"but had skipped record {skipped[0]}")
             due[one.node] = one.data.offset + 1
-    return Verdict(name, "ok", _TEXT["ok-no-record-skipped"])
+    return Verdict(name, "ok", "No record was skipped.")
 
 
 def partition_moves(trace: Trace) -> Verdict:
@@ -92,7 +92,7 @@ def partition_moves(trace: Trace) -> Verdict:
     ):
         said = "log revoked the partition from c1, but never got it back to give it to c2"
         return Verdict(name, "violated", said, trace.duration, label=label)
-    return Verdict(name, "ok", _TEXT["ok-partition-handed-over"], label=label)
+    return Verdict(name, "ok", "The partition was handed over.", label=label)
 
 
 def all_are_committed(trace: Trace) -> Verdict:
@@ -102,7 +102,7 @@ def all_are_committed(trace: Trace) -> Verdict:
     if trace.name == SHORT_LOG and committed != end:
         said = f"the log ends before offset {end}, but the committed offset stayed at {committed}"
         return Verdict(name, "violated", said, trace.duration, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-record-committed-2"], label=label)
+    return Verdict(name, "ok", "Every record was committed.", label=label)
 
 
 def _small(*properties: Property) -> Setting:
@@ -124,18 +124,12 @@ COMMITTING = _small(
 COMPLETE = _small(*JUDGED, partition_moves, all_are_processed, all_are_committed)
 SHORT = replace(COMPLETE, begin=0)
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"], setting=SHORT)
-SLOW_RECORD = replace(CALM, name=_TEXT["run-one-record-slow"], advice=COUNTS[0].advice)
-FAR_AHEAD = replace(
-    SLOW_RECORD,
-    advice=_TEXT["far-ahead"],
-)
+CALM = Situation(*_TEXT.situation("calm"), setting=SHORT)
+SLOW_RECORD = replace(CALM, name=_TEXT.name("slow-record"), advice=COUNTS[0].advice)
+FAR_AHEAD = replace(SLOW_RECORD, advice=_TEXT.hint("far-ahead"))
 LATE_REPLY = replace(COUNTS[2], faults=lambda at: [Delay(14, "log", "c1", 20, 5)], setting=SHORT)
 BACKLOG = Situation(
-    _TEXT["run-records-wait-window"],
-    _TEXT["backlog"],
-    lambda at: [Cut("log", "c1", 10, 80)],
-    setting=SHORT,
+    *_TEXT.situation("backlog"), lambda at: [Cut("log", "c1", 10, 80)], setting=SHORT
 )
 LATE_ASSIGNMENT = replace(
     SHARES[1], faults=lambda at: [Delay(35, "log", "c1", 0, 5)], setting=SHORT
@@ -151,8 +145,8 @@ HANDOVER = replace(
 )
 LOST_RELEASE = replace(
     HANDOVER,
-    name=_TEXT["run-release-lost"],
-    advice=_TEXT["lost-release"],
+    name=_TEXT.name("lost-release"),
+    advice=_TEXT.advice("lost-release"),
     faults=lambda at: [Cut("c1", "log", 93, 4)],
 )
 LATE_RECORDS = replace(
@@ -173,7 +167,7 @@ CHECKS = (
         replace(ALONE, promises=(no_errors, no_record_is_skipped)),
         _with("CheckingConsumer"),
         Situation(
-            _TEXT["run-reply-from-before-crash"],
+            _TEXT.name("reply-from-before-crash"),
             COUNTS[3].advice,
             lambda at: [Delay(8, "log", "c1", 111, 3), Crash("c1", 115), Restart("c1", 116)],
         ),

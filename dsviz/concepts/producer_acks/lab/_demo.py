@@ -5,20 +5,19 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.concepts.producer_acks.lab._steps import small
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives, fault, in_flight
 from dsviz.sim.faults import Crash
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _failover(classes: Classes) -> Scenario:
     made = small((10, 45), 230, classes, asks="")
-    return replace(made, name=_TEXT["run-finished-partition"], faults=(Crash("b1", 55),))
+    return replace(made, name="The finished partition", faults=(Crash("b1", 55),))
 
 
 def _writes(classes: Classes) -> Scenario:

@@ -8,10 +8,8 @@ from typing import Any
 
 from dsviz.check.timeline import Step, with_last_save
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 BROKERS, MIN = ("b1", "b2", "b3"), 2
 ANSWERED_WITHIN = 450  # ms
 
@@ -140,7 +138,7 @@ class Decisions:
             self.safe = None
             return None
         if saved < cause.time:
-            return step.violates(EPOCHS, did, _TEXT["failed-before-disk"])
+            return step.violates(EPOCHS, did, "before that was on its disk")
         if cause.receives("alter_isr") and cause.field("epoch") != current:
             return step.violates(EPOCHS, did, f"for a proposal from epoch {cause.field('epoch')}")
         if self.safe is None:
@@ -223,4 +221,4 @@ def followed(
     for request in answers.requests.values():
         if request.time + ANSWERED_WITHIN < trace.duration:
             return request.violates(TRUTH, f"received {request.data.value}", "and never answered")
-    return Verdict("follows the protocol", "ok", _TEXT["ok-every-message-followed"])
+    return Verdict("follows the protocol", "ok", "Every message followed the rules.")

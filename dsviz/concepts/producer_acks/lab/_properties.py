@@ -6,7 +6,6 @@ from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_acks.lab import _invariants as invariants
 from dsviz.concepts.producer_acks.lab._cluster import EVERY, RECOVERY, WITHIN
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import (
     Rule,
     promises,
@@ -14,8 +13,6 @@ from dsviz.grading.kit import (
 from dsviz.grading.kit.promises import broken
 from dsviz.sim.faults import Cut
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 REPEATS_WISH = "a lost proposal is repeated"
 SETTLED = "a current proposal leads to a new epoch"
@@ -32,7 +29,7 @@ def failed_means_absent(trace: Trace) -> Verdict:
         return verdict
     failed = {op.value for op in trace.history() if op.id in verdict.operations}
     tries = [e.data.id for e in trace.select("deliver", kind="produce") if e.data.value in failed]
-    excused = Verdict(verdict.check, "ok", _TEXT["ok-only-duplicate-written"], label=verdict.label)
+    excused = Verdict(verdict.check, "ok", "Only a duplicate was written.", label=verdict.label)
     return excused if len(set(tries)) < len(tries) else verdict
 
 
@@ -59,7 +56,7 @@ def recovers(trace: Trace) -> Verdict:
             said = f"write {op.value}, sent at {op.call_ms:,.0f} ms, was not acknowledged by "
             said += f"{due:,.0f} ms, although there were no new faults after {calm:,.0f} ms"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-write-after"], label=label)
+    return Verdict(name, "ok", "Every write after the recovery was acknowledged.", label=label)
 
 
 OUTCOME = (
@@ -72,17 +69,21 @@ OUTCOME = (
 
 
 RULES = {
-    invariants.ELIGIBLE: Rule(8, _TEXT["rule-8-only-eligible-brokers"]),
-    invariants.EPOCHS: Rule(7, _TEXT["rule-7-each-decision-new"]),
-    invariants.SAFE: Rule(2, _TEXT["rule-2-only-committed-records"]),
+    invariants.ELIGIBLE: Rule(8, "Which brokers are sure to have every committed record?"),
+    invariants.EPOCHS: Rule(
+        7, "What must the controller check and save before it announces an epoch?"
+    ),
+    invariants.SAFE: Rule(
+        2, "Whose fetches, from which epoch, show that this record is committed?"
+    ),
     "acked records survive": Rule(2),
     "what was read stays": Rule(2),
-    invariants.WISHED: Rule(5, _TEXT["rule-5-proposed-follower-counts"]),
-    invariants.CAUGHT_UP: Rule(5, _TEXT["rule-5-only-follower-caught"]),
-    REPEATS_WISH: Rule(5, _TEXT["rule-5-lost-proposal-repeated"]),
-    SETTLED: Rule(5, _TEXT["rule-5-current-proposal-leads"]),
-    "no record twice": Rule(3, _TEXT["rule-3-no-record-twice"]),
-    invariants.TRUTH: Rule(9, _TEXT["rule-9-producer-reports-what"]),
+    invariants.WISHED: Rule(5, "The controller may have accepted your proposal already."),
+    invariants.CAUGHT_UP: Rule(5, "A member of the ISR may become the leader at any moment."),
+    REPEATS_WISH: Rule(5, "The last proposal never reached the controller. Do you repeat it?"),
+    SETTLED: Rule(5, "The leader waits for every broker that it proposed. What ends that wait?"),
+    "no record twice": Rule(3, "The producer retries. Do you look for the record in your log?"),
+    invariants.TRUTH: Rule(9, "What do you know about each attempt to send this record?"),
     "failed means absent": Rule(9),
     "goes on": Rule(6),
     DROPS_FOLLOWER: Rule(4, cost=True),

@@ -14,7 +14,6 @@ from dsviz.concepts.producer_acks.lab._cluster import BROKERS, RECOVERY, WITHIN,
 from dsviz.concepts.producer_acks.lab._invariants import ANSWERED_WITHIN, follows_the_protocol
 from dsviz.concepts.producer_acks.lab._properties import failed_means_absent
 from dsviz.concepts.producer_acks.lab._step_properties import followers_rejoin
-from dsviz.content._wording import feedback_text
 from dsviz.grading._search import (
     FaultModel,
     Links,
@@ -35,8 +34,6 @@ from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def _down(faults: Sequence[Fault]) -> set[str]:
@@ -184,7 +181,7 @@ def _relapses(seed: int) -> list[Fault]:
 def all_rejoin(trace: Trace) -> Verdict:
     """Check that the ISR is complete in the end, unless a broker stays down."""
     if _down(trace.faults):
-        return Verdict("goes on", "ok", _TEXT["broker-stayed-down"])
+        return Verdict("goes on", "ok", "A broker stayed down.")
     return followers_rejoin(trace)
 
 

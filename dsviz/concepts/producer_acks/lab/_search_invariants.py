@@ -12,11 +12,9 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_acks.lab import _invariants as invariants
 from dsviz.concepts.producer_acks.lab._cluster import WITHIN
 from dsviz.concepts.producer_acks.lab._properties import REPEATS_WISH, SETTLED
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 SILENT_HEARTBEATS = 12  # 240 ms, where step 7 allows 150. A paused leader sends none.
 UNDECIDED_REPORTS = 3  # of the failure detector, where step 8 decides at once
 
@@ -49,13 +47,13 @@ class _Replication(invariants.Replication):
             log = self.logs[step.data.epoch]
             if len(set(log.values())) < len(log):
                 [(value, _)] = Counter(log.values()).most_common(1)
-                return step.violates("no record twice", f"had {value}", _TEXT["failed-log-twice"])
+                return step.violates("no record twice", f"had {value}", "in its log twice")
         elif step.sends("heartbeat") and broker.asked:
             epoch = self.epochs[broker.epoch]
             epoch.silent += 1
             if epoch.silent > SILENT_HEARTBEATS:
                 did = f"had stopped repeating its proposal {list(broker.asked)}"
-                return step.violates(REPEATS_WISH, did, _TEXT["failed-although-knew-no"])
+                return step.violates(REPEATS_WISH, did, "although it knew of no new epoch")
         return None
 
     def _answers(self, step: Step) -> Verdict | None:
@@ -74,7 +72,7 @@ class _Replication(invariants.Replication):
             only_copy = self.copies[msg.re] == 1
             if only_copy and self.appended[msg.re] != step.event:
                 did = f"refused an attempt to send {self.values[msg.re]}"
-                return step.violates("failed means absent", did, _TEXT["failed-although-appended"])
+                return step.violates("failed means absent", did, "although it had appended it")
         return None
 
     def _confirms(self, follower: str, epoch: int, values: list[Any]) -> None:
@@ -146,7 +144,7 @@ class _Decisions(invariants.Decisions):
         isr, cause = list(step.field("isr") or ()), self.received.get(step.event)
         did = f"announced epoch {step.field('epoch')} with the ISR {isr}"
         if self.unsynced:
-            return step.violates(invariants.EPOCHS, did, _TEXT["failed-before-synced"])
+            return step.violates(invariants.EPOCHS, did, "before that was synced")
         if cause and cause.receives("alter_isr") and self.safe is not None:
             proposed = set(cause.field("isr") or ())
             if added := set(isr) - self.safe - proposed:
@@ -169,7 +167,7 @@ def last_writes_succeed(trace: Trace) -> Verdict:
             said = f"write {op.value}, sent at {op.call_ms:,.0f} ms, was not acknowledged by "
             said += f"{due:,.0f} ms, although there were no new faults after "
             return broken(name, trace, f"{said}{last_fault(trace):,.0f} ms", op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-write-after"], label=label)
+    return Verdict(name, "ok", "Every write after the recovery was acknowledged.", label=label)
 
 
 def equal_values_survive(trace: Trace) -> Verdict:
@@ -182,4 +180,4 @@ def equal_values_survive(trace: Trace) -> Verdict:
             said = f"{acknowledged[value]} records with the value {value} were acknowledged, "
             said += f"but the log has {read.result.count(value)} at the end of the run"
             return broken(name, trace, said, read, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-acknowledged-write"], label=label)
+    return Verdict(name, "ok", "Every acknowledged write is in the log.", label=label)

@@ -38,49 +38,38 @@ RUNS, BROKERS_ALONE, NO_PRODUCER = setting(), setting("ctl", "p"), setting("p")
 # What can go wrong, by the class that has to think of it ----------------------------------------
 
 ACKNOWLEDGES = (
-    Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["nothing-goes-wrong"]),
+    Situation(*_TEXT.situation("nothing-goes-wrong")),
     Situation(
-        _TEXT["run-leader-dies"],
-        _TEXT["leader-dies"],
+        *_TEXT.situation("leader-dies"),
         lambda at, later: [Crash("b1", at + later)],
         after=(0, 10, 20),
     ),
     Situation(
-        _TEXT["run-leader-dies-after"],
-        _TEXT["leader-dies-after-read"],
+        *_TEXT.situation("leader-dies-after-read"),
         lambda at: [Cut("b1", "b2", at, 100), Cut("b1", "b3", at, 100), Crash("b1", at + 60)],
     ),
     Situation(
-        _TEXT["run-follower-pauses-leader"],
-        _TEXT["follower-pauses-leader-dies"],
+        *_TEXT.situation("follower-pauses-and-leader-dies"),
         lambda at: [Pause("b2", at, 80), Crash("b1", at + 70)],
     ),
 )
 IS_CUT_OFF = Situation(
-    _TEXT["run-leader-cut-off"],
-    _TEXT["is-cut-off"],
+    *_TEXT.situation("is-cut-off"),
     lambda at: [Partition(("b1", "b3", "p"), ("b2", "ctl", "watch"), at, 300)],
 )
 HEARS_NOTHING = (
+    Situation(*_TEXT.situation("follower-cut-off-for-good"), lambda at: [Cut("b1", "b2", at)]),
     Situation(
-        _TEXT["run-follower-cut-off"],
-        _TEXT["follower-cut-off-good"],
-        lambda at: [Cut("b1", "b2", at)],
-    ),
-    Situation(
-        _TEXT["run-follower-cut-off-good"],
-        _TEXT["follower-cut-off-good-first"],
+        *_TEXT.situation("lost-shrink-proposals"),
         lambda at: [Cut("b1", "b2", at), Cut("b1", "ctl", at, 230)],
     ),
     Situation(
-        _TEXT["run-old-leader-returns"],
-        _TEXT["old-leader-returns-then-cut"],
+        *_TEXT.situation("old-leader-leaves-again"),
         lambda at: [Crash("b1", at), Restart("b1", at + 10), Cut("b2", "b1", at + 160)],
     ),
 )
 IS_ALONE = Situation(
-    _TEXT["run-followers-cut-off"],
-    _TEXT["is-alone"],
+    *_TEXT.situation("is-alone"),
     lambda at: [
         Cut("b1", "b2", at, 260),
         Cut("b1", "b3", at, 260),
@@ -90,13 +79,11 @@ IS_ALONE = Situation(
 )
 ELECTS = (
     Situation(
-        _TEXT["run-leader-loses-power"],
-        _TEXT["leader-loses-power-back-soon"],
+        *_TEXT.situation("leader-loses-power-and-back-soon"),
         lambda at: [PowerLoss("b1", at), Restart("b1", at + 20)],
     ),
     Situation(
-        _TEXT["run-eligible-replica-loses"],
-        _TEXT["eligible-replica-loses-power"],
+        *_TEXT.situation("eligible-replica-loses-power"),
         lambda at: [
             Cut("b1", "b2", at, 260),
             Cut("b1", "b3", at, 260),
@@ -106,8 +93,7 @@ ELECTS = (
         ],
     ),
     Situation(
-        _TEXT["run-fetch-arrives-late"],
-        _TEXT["fetch-arrives-late"],
+        *_TEXT.situation("fetch-arrives-late"),
         lambda at: [
             Cut("p", "b1", at, 300),
             Delay(60, "b2", "b1", at + 40, 40),
@@ -119,8 +105,7 @@ ELECTS = (
         ],
     ),
     Situation(
-        _TEXT["run-follower-returns-but"],
-        _TEXT["follower-returns-but-receives-no"],
+        *_TEXT.situation("follower-never-catches-up"),
         lambda at: [
             Pause("b2", at, 170),
             Cut("b1", "b2", at + 160, 200),
@@ -129,8 +114,7 @@ ELECTS = (
         ],
     ),
     Situation(
-        _TEXT["run-proposal-arrives-late"],
-        _TEXT["proposal-arrives-late"],
+        *_TEXT.situation("proposal-arrives-late"),
         lambda at: [
             Crash("b2", at),
             Restart("b2", at + 10),
@@ -141,8 +125,7 @@ ELECTS = (
         ],
     ),
     Situation(
-        _TEXT["run-answer-proposal-lost"],
-        _TEXT["answer-proposal-lost"],
+        *_TEXT.situation("answer-to-proposal-lost"),
         lambda at: [
             Pause("b3", at, 160),
             Cut("ctl", "b1", at + 158, 150),
@@ -152,16 +135,14 @@ ELECTS = (
         ],
     ),
     Situation(
-        _TEXT["run-all-brokers-crash"],
-        _TEXT["all-brokers-crash"],
+        *_TEXT.situation("all-brokers-crash"),
         lambda at: [
             *(Crash(broker, at) for broker in BROKERS),
             *(Restart(broker, at + 30) for broker in BROKERS),
         ],
     ),
     Situation(
-        _TEXT["run-controller-loses-power"],
-        _TEXT["controller-loses-power"],
+        *_TEXT.situation("controller-loses-power"),
         lambda at: [
             Pause("b2", at, 210),
             Crash("b1", at + 200),
@@ -172,23 +153,18 @@ ELECTS = (
 )
 KNOWS = (
     Situation(
-        _TEXT["run-answers-producer-get"],
-        _TEXT["answers-producer-get-lost"],
-        lambda at: [Cut("b1", "p", at, 420)],
+        *_TEXT.situation("answers-to-producer-get-lost"), lambda at: [Cut("b1", "p", at, 420)]
     ),
     Situation(
-        _TEXT["run-answers-producer-come"],
-        _TEXT["answers-producer-come-late"],
+        *_TEXT.situation("answers-to-producer-come-late"),
         lambda at: [Delay(60, "b1", "p", at, 100)],
     ),
     Situation(
-        _TEXT["run-followers-pause-long"],
-        _TEXT["followers-pause-long-time"],
+        *_TEXT.situation("followers-pause-for-long-time"),
         lambda at: [Pause("b2", at, 630), Pause("b3", at, 630)],
     ),
     Situation(
-        _TEXT["run-one-attempt-unanswered"],
-        _TEXT["one-attempt-unanswered-refusals-others"],
+        *_TEXT.situation("unanswered-attempt"),
         lambda at: [
             Pause("b2", at, 630),
             Pause("b3", at, 630),
@@ -197,8 +173,7 @@ KNOWS = (
     ),
 )
 LEADS_AGAIN = Situation(
-    _TEXT["run-leader-reelected-after"],
-    _TEXT["leads-again"],
+    *_TEXT.situation("leads-again"),
     lambda at: [
         Partition(("b1", "b3"), ("b2", "ctl", "watch"), at, 200),  # b3 gets records that b2 lacks
         Cut("p", "b2", at, 450),  # b2 leads, and its log stays short
@@ -209,13 +184,11 @@ LEADS_AGAIN = Situation(
 )
 RESTARTS = (
     Situation(
-        _TEXT["run-last-follower-isr"],
-        _TEXT["last-follower-isr-restarts"],
+        *_TEXT.situation("last-follower-in-isr-restarts"),
         lambda at: [Crash("b3", at), Restart("b3", at + 20)],
     ),
     Situation(
-        _TEXT["run-follower-restarts-while"],
-        _TEXT["follower-restarts-while-isr-empty"],
+        *_TEXT.situation("follower-restarts-while-isr-empty"),
         lambda at: [
             Pause("b1", at, 220),
             Pause("b2", at, 220),
@@ -243,7 +216,9 @@ AIMED = Attack(
         reach=60,
     ),
     (
-        Situation(_TEXT["run-follower-cut-off-while"], "", lambda at: [Cut("b1", "b2", at, 220)]),
+        Situation(
+            _TEXT.name("follower-cut-off-for-while"), "", lambda at: [Cut("b1", "b2", at, 220)]
+        ),
         ELECTS[0],
     ),
 )
@@ -263,9 +238,9 @@ KEPT = situations(
     *ACKNOWLEDGES,
     IS_CUT_OFF,
     IS_ALONE,
-    label=_TEXT["label-acknowledged-records-survive"],
+    label="acknowledged records survive",
 )
-ONCE = situations(RUNS, "once, or not at all", 1, *KNOWS, label=_TEXT["label-no-duplicates-or"])
+ONCE = situations(RUNS, "once, or not at all", 1, *KNOWS, label="no duplicates or false failures")
 SAFE = situations(RUNS, "a safe replica leads", 1, *ELECTS, AIMED, LEADS_AGAIN, *RESTARTS)
 
 GOES_ON = situations(
@@ -273,7 +248,7 @@ GOES_ON = situations(
     "goes on without a follower",
     1,
     *HEARS_NOTHING,
-    label=_TEXT["label-writes-continue-without"],
+    label="writes continue without a follower",
 )
 HIDDEN = hidden(
     RUNS,
@@ -283,5 +258,5 @@ HIDDEN = hidden(
     KEPT,
     ONCE,
     SAFE,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds",
 )

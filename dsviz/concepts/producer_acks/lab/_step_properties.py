@@ -8,13 +8,10 @@ from dataclasses import dataclass, field
 from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_acks.lab._invariants import BROKERS, MIN
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.sim.faults import Crash, Cut
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 LAG_MAX = 150  # ms
 
@@ -37,23 +34,27 @@ GRANTED = "current proposals are accepted"
 REMEMBERED = "the controller remembers its epoch"
 
 STEP_RULES = {
-    ANSWERED: Rule(1, _TEXT["rule-1-only-current-fetches"]),
-    RECORDED: Rule(1, _TEXT["rule-1-only-current-fetches-2"]),
-    ONCE: Rule(2, _TEXT["rule-2-request-acknowledged-once"]),
-    AT_ONCE: Rule(2, _TEXT["rule-2-committed-records-acknowledged"], cost=True),
-    RISES: Rule(2, _TEXT["rule-2-high-watermark-never"]),
-    ACKNOWLEDGED: Rule(6, _TEXT["rule-6-records-acknowledged"]),
-    REMOVED: Rule(4, _TEXT["rule-4-slow-followers-removed"], cost=True),
-    UNBLOCKED: Rule(4, _TEXT["rule-6-records-acknowledged"], cost=True),
-    PATIENT: Rule(5, _TEXT["rule-5-only-slow-followers"], cost=True),
-    PROPOSED: Rule(5, _TEXT["rule-5-only-slow-followers"]),
-    TOO_FEW: Rule(2, _TEXT["rule-2-small-isr-commits"]),
-    REFUSES: Rule(2, _TEXT["rule-2-small-isr-refuses"]),
-    REJOINED: Rule(6, _TEXT["rule-6-followers-rejoin"]),
-    REPEATED: Rule(5, _TEXT["rule-5-proposal-repeated-until"]),
-    ONE_PROPOSAL: Rule(5, _TEXT["rule-5-one-proposal-each"]),
-    GRANTED: Rule(7, _TEXT["rule-7-current-proposals-accepted"]),
-    REMEMBERED: Rule(7, _TEXT["rule-7-controller-remembers-epoch"]),
+    ANSWERED: Rule(1, "Which fetches should get records, and which should be ignored?"),
+    RECORDED: Rule(1, "The dictionary should have each follower's offset from this epoch only."),
+    ONCE: Rule(2, "Is a request still waiting after you have answered it?"),
+    AT_ONCE: Rule(2, "Do you remove requests from the list that you loop over?", cost=True),
+    RISES: Rule(2, "In a new epoch, every follower counts as having no records until it fetches."),
+    ACKNOWLEDGED: Rule(6, "What is this record waiting for? Compare the logs with the ISR."),
+    REMOVED: Rule(
+        4, "A follower that keeps fetching may still be behind. When did it catch up?", cost=True
+    ),
+    UNBLOCKED: Rule(
+        4, "What is this record waiting for? Compare the logs with the ISR.", cost=True
+    ),
+    PATIENT: Rule(5, "Which brokers belong in the proposal, and in which order?", cost=True),
+    PROPOSED: Rule(5, "Which brokers belong in the proposal, and in which order?"),
+    TOO_FEW: Rule(2, "Can your high watermark rise while the ISR is below the minimum?"),
+    REFUSES: Rule(2, "Refuse exactly when the ISR is below the minimum, and then do nothing else."),
+    REJOINED: Rule(6, "What does the leader do when a follower outside the ISR has caught up?"),
+    REPEATED: Rule(5, "No new epoch has answered the proposal. What sends it again?"),
+    ONE_PROPOSAL: Rule(5, "The controller may still accept the first proposal."),
+    GRANTED: Rule(7, "A current proposal must lead to a higher epoch, which is then announced."),
+    REMEMBERED: Rule(7, "Was the new epoch in the state that you saved?"),
 }
 
 
@@ -126,7 +127,7 @@ def acknowledged_once(trace: Trace) -> Verdict:
     answered = set()
     for step in (step for step in timeline(trace) if step.sends("stored")):
         if step.data.re in answered:
-            return step.violates(ONCE, "sent “stored”", _TEXT["failed-request-answered-before"])
+            return step.violates(ONCE, "sent “stored”", "for a request that it had answered before")
         answered.add(step.data.re)
     return _ok(ONCE)
 
@@ -247,7 +248,7 @@ def small_isr_refuses(trace: Trace) -> Verdict:
                 how = "refused it" if step.data.id in refused else "did not refuse it"
                 return step.violates(REFUSES, did, f"{isr}, and {how}")
             if step.data.id in refused and step.event in wrote:
-                return step.violates(REFUSES, did, _TEXT["failed-appended-although-refused"])
+                return step.violates(REFUSES, did, "and appended it although it refused it")
     return _ok(REFUSES)
 
 
@@ -297,5 +298,5 @@ def controller_keeps_its_word(trace: Trace) -> Verdict:
             role = announced.get(step.event)
             if role is None or role.epoch <= epoch or tuple(role.isr) != tuple(step.data.isr):
                 did = f"received the proposal {list(step.data.isr)}"
-                return step.violates(GRANTED, did, _TEXT["failed-did-not-announce"])
+                return step.violates(GRANTED, did, "and did not announce it in a new epoch")
     return _ok(GRANTED)

@@ -109,7 +109,7 @@ def _situation(
     asks: str = "read",
 ) -> Situation:
     runs = Setting(partial(small, writes, end, retries=retries, asks=asks), (), ("Broker",))
-    advice = _TEXT["no-faults"]
+    advice = _TEXT.hint("no-faults")
     return Situation(name, advice, lambda at: faults, setting=runs)
 
 
@@ -127,7 +127,7 @@ def _frozen(at: float, ms: float) -> list[Fault]:
 
 
 THREE = (10, 50, 90)
-CALM = _situation("no faults", THREE, 260)
+CALM = _situation(_TEXT.name("calm"), THREE, 260)
 
 FETCHES = (
     _inspected("no faults", THREE, 130),
@@ -146,99 +146,97 @@ COMMITS = (
 EARLY_READ = _sent_once("a consumer reads before the commit", THREE, 130, Pause("b3", 45, 95))
 ALONE = _sent_once("both followers crash", (10, 170), 210, Crash("b2", 35), Crash("b3", 35))
 RETRIES = (
-    _situation(_TEXT["run-acknowledgment-lost"], (10, 50), 160, Cut("b1", "p", 45, 40)),
-    _situation(_TEXT["run-older-record-retried"], (10, 30, 50), 140, Cut("b1", "p", 5, 30)),
-    _situation(_TEXT["run-retry-arrives-before"], (10, 50), 170, Pause("b3", 45, 70)),
+    _situation(_TEXT.name("acknowledgment-lost"), (10, 50), 160, Cut("b1", "p", 45, 40)),
+    _situation(_TEXT.name("older-record-retried"), (10, 30, 50), 140, Cut("b1", "p", 5, 30)),
+    _situation(_TEXT.name("retry-arrives-before-commit"), (10, 50), 170, Pause("b3", 45, 70)),
     _situation(
-        _TEXT["run-retry-reaches-new"], (10, 50), 270, Cut("b1", "p", 45, 40), Crash("b1", 75)
+        _TEXT.name("retry-reaches-new-leader"), (10, 50), 270, Cut("b1", "p", 45, 40), Crash("b1", 75),
     ),
     _situation(
-        _TEXT["run-record-overtaken-next"],
-        (10, 20), 190, Cut("p", "b1", 5, 10), Pause("b3", 55, 70),
+        _TEXT.name("overtaken-record"),
+        (10, 20), 190, Cut("p", "b1", 5, 10), Pause("b3", 55, 70)
     ),
 )  # fmt: skip
 SHRINKS = (
-    _situation(_TEXT["run-leader-cannot-reach"], (10, 50), 320, Cut("b1", "b2", 45, 300)),
-    _situation(_TEXT["run-leader-cannot-reach-b3"], (10, 50), 320, Cut("b1", "b3", 45, 300)),
-    _situation(_TEXT["run-follower-briefly-behind"], (10, 170), 320, Cut("b1", "b2", 165, 80)),
+    _situation(_TEXT.name("leader-cannot-reach-b2"), (10, 50), 320, Cut("b1", "b2", 45, 300)),
+    _situation(_TEXT.name("leader-cannot-reach-b3"), (10, 50), 320, Cut("b1", "b3", 45, 300)),
+    _situation(_TEXT.name("follower-briefly-behind"), (10, 170), 320, Cut("b1", "b2", 165, 80)),
     _situation(
-        _TEXT["run-first-proposals-lost"],
-        (10, 50), 380, Cut("b1", "b2", 45, 360), Cut("b1", "ctl", 45, 220),
+        _TEXT.name("first-proposals-lost"),
+        (10, 50), 380, Cut("b1", "b2", 45, 360), Cut("b1", "ctl", 45, 220)
     ),
     CALM,
 )  # fmt: skip
 OLD_FETCHES = replace(
     _situation(
-        _TEXT["run-follower-keeps-fetching"],
-        (10,), 400, Crash("b3", 35), Cut("ctl", "b2", 45, 360),
+        _TEXT.name("fetch-in-old-epoch"),
+        (10,), 400, Crash("b3", 35), Cut("ctl", "b2", 45, 360)
     ),
-    advice=_TEXT["old-fetches"],
+    advice=_TEXT.hint("old-fetches")
 )  # fmt: skip
-BOTH_ARE_SLOW = _situation(
-    _TEXT["run-leader-cannot-reach-followers"], (10, 50, 270), 300, *_isolated(45, 280)
-)
-ONE_RETURNS = _situation(_TEXT["run-follower-fetches-after"], (10, 50), 300, *_isolated(45, 170))
+BOTH_ARE_SLOW = _situation(_TEXT.name("both-are-slow"), (10, 50, 270), 300, *_isolated(45, 280))
+ONE_RETURNS = _situation(_TEXT.name("one-returns"), (10, 50), 300, *_isolated(45, 170))
 REJOINS = (
-    _situation(_TEXT["run-both-followers-freeze"], (10, 250), 350, *_frozen(35, 170)),
+    _situation(_TEXT.name("both-followers-freeze-for-while"), (10, 250), 350, *_frozen(35, 170)),
     _situation(
-        _TEXT["run-follower-returns-but-receives"],
-        (10, 50, 170), 400, Pause("b2", 35, 170), Cut("b1", "b2", 35, 260),
+        _TEXT.name("follower-catches-up-late"),
+        (10, 50, 170), 400, Pause("b2", 35, 170), Cut("b1", "b2", 35, 260)
     ),
     _situation(
-        _TEXT["run-answer-proposal-lost"],
-        (10, 250), 450, Pause("b2", 35, 170), Cut("ctl", "b1", 200, 120), Cut("b1", "b2", 245, 90),
+        _TEXT.name("answer-to-proposal-lost-in-step"),
+        (10, 250), 450, Pause("b2", 35, 170), Cut("ctl", "b1", 200, 120), Cut("b1", "b2", 245, 90)
     ),
     _situation(
-        _TEXT["run-proposal-lost-follower"],
-        (10, 250), 400, Pause("b2", 35, 170), Cut("b1", "ctl", 200, 100),
+        _TEXT.name("proposal-lost-and-follower-stays"),
+        (10, 250), 400, Pause("b2", 35, 170), Cut("b1", "ctl", 200, 100)
     ),
     _situation(
-        _TEXT["run-proposal-remove-follower"],
-        (10, 50), 400, Cut("b1", "b2", 45, 250), Cut("b1", "ctl", 45, 220),
+        _TEXT.name("proposal-to-remove-follower-lost"),
+        (10, 50), 400, Cut("b1", "b2", 45, 250), Cut("b1", "ctl", 45, 220)
     ),
 )  # fmt: skip
 STALLS = _situation(
-    _TEXT["run-proposal-add-b2"],
-    (10, 170, 270), 480, Pause("b2", 35, 170), Cut("b1", "ctl", 200, 50), Crash("b2", 235),
+    _TEXT.name("stalls"),
+    (10, 170, 270), 480, Pause("b2", 35, 170), Cut("b1", "ctl", 200, 50), Crash("b2", 235)
 )  # fmt: skip
 RIVALS = _situation(
-    _TEXT["run-two-followers-catch"],
-    (10, 250), 420, *_frozen(35, 170), Cut("b1", "ctl", 200, 80),
+    _TEXT.name("rivals"),
+    (10, 250), 420, *_frozen(35, 170), Cut("b1", "ctl", 200, 80)
 )  # fmt: skip
 DECISIONS = (
     _situation(
-        _TEXT["run-controller-loses-power-after"],
-        (10, 50, 270), 340, Cut("b1", "b2", 45, 320), PowerLoss("ctl", 230), Restart("ctl", 240),
+        _TEXT.name("power-loss-after-decision"),
+        (10, 50, 270), 340, Cut("b1", "b2", 45, 320), PowerLoss("ctl", 230), Restart("ctl", 240)
     ),
     _situation(
-        _TEXT["run-proposal-arrives-later"],
-        (10, 50), 400, Cut("b1", "b2", 45, 200), Delay(120, "b1", "ctl", 195, 10),
+        _TEXT.name("proposal-arrives-in-later-epoch"),
+        (10, 50), 400, Cut("b1", "b2", 45, 200), Delay(120, "b1", "ctl", 195, 10)
     ),
 )  # fmt: skip
 ELECTIONS = (
     _situation(
-        _TEXT["run-last-member-isr"],
+        _TEXT.name("last-member-of-isr-loses-power"),
         (10, 50, 290), 560, Cut("b1", "b2", 45, 415), Cut("b1", "b3", 280, 180),
-        PowerLoss("b1", 455), Restart("b1", 465),
+        PowerLoss("b1", 455), Restart("b1", 465)
     ),
     _situation(
-        _TEXT["run-only-outdated-broker"],
-        (10, 50), 560, Cut("b1", "b2", 45, 415), Pause("b1", 275, 190), Pause("b3", 275, 190),
+        _TEXT.name("only-outdated-broker-alive"),
+        (10, 50), 560, Cut("b1", "b2", 45, 415), Pause("b1", 275, 190), Pause("b3", 275, 190)
     ),
     _situation(
-        _TEXT["run-controller-loses-power-while"],
+        _TEXT.name("power-loss-with-empty-isr"),
         (10, 300), 450, *_frozen(35, 220), Pause("b1", 35, 220), PowerLoss("ctl", 170),
-        Restart("ctl", 180),
+        Restart("ctl", 180)
     ),
 )  # fmt: skip
 OUTCOMES = (
-    _situation(_TEXT["run-leader-replies-lost"], (10, 50), 520, Cut("b1", "p", 45, 480)),
-    _situation(_TEXT["run-both-followers-freeze-2"], (10, 50, 170), 640, *_frozen(45, 620)),
+    _situation(_TEXT.name("leader-replies-lost"), (10, 50), 520, Cut("b1", "p", 45, 480)),
+    _situation(_TEXT.name("both-followers-freeze"), (10, 50, 170), 640, *_frozen(45, 620)),
     _situation(
-        _TEXT["run-both-followers-freeze-refusals"],
-        (10, 50, 170), 640, *_frozen(45, 620), Duplicate(1.0, "b1", "p", 45, 620),
+        _TEXT.name("duplicate-refusals"),
+        (10, 50, 170), 640, *_frozen(45, 620), Duplicate(1.0, "b1", "p", 45, 620)
     ),
-    _situation(_TEXT["run-records-refused-first"], (10, 170), 640, *_frozen(35, 170)),
+    _situation(_TEXT.name("records-refused-at-first"), (10, 170), 640, *_frozen(35, 170)),
 )  # fmt: skip
 
 BROKERS_ARE_SAFE = partial(invariants.follows_the_protocol, stand_ins=("ctl", "p"))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.concepts.producer_batching.lab._cluster import cluster, few_records
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import (
     Benchmark,
     Demo,
@@ -15,14 +15,13 @@ from dsviz.narration import arrives, in_flight, sent
 from dsviz.sim.faults import Cut
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _lost_batch(classes: Classes) -> Scenario:
     made = few_records(classes, 1, 0, (10, 12, 14, 16, 30, 36))
     return replace(
-        made, name=_TEXT["run-finished-producer"], duration=115, faults=(Cut("p", "b", 45, 10),)
+        made, name="The finished producer", duration=115, faults=(Cut("p", "b", 45, 10),)
     )
 
 

@@ -7,11 +7,9 @@ from typing import Any
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_batching.lab._properties import batches, sent, writes
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 NUMBERED = "a batch keeps its number and its records"
 CONFIRMED = "only stored records are acknowledged"
 GIVES_UP = "a record is given up only at its deadline"
@@ -33,7 +31,7 @@ def batches_keep_their_numbers(trace: Trace) -> Verdict:
                 said = f"{value} was sent in batch {numbers[value]}, and again in batch {msg.seq}"
         if said:
             return Verdict(NUMBERED, "violated", f"{said} at {at:,.0f} ms", at, (msg.id,))
-    return Verdict(NUMBERED, "ok", _TEXT["ok-every-retry-repeated"])
+    return Verdict(NUMBERED, "ok", "Every retry repeated its batch.")
 
 
 def confirms_what_is_stored(trace: Trace) -> Verdict:
@@ -43,7 +41,7 @@ def confirms_what_is_stored(trace: Trace) -> Verdict:
         if op.status == "ok" and (op.return_ms or 0.0) < known.get(value, trace.duration):
             said = f"{value} got “ok” at {op.return_ms:,.0f} ms, before the broker confirmed it"
             return broken(CONFIRMED, trace, said, op)
-    return Verdict(CONFIRMED, "ok", _TEXT["ok-broker-confirmed-every"])
+    return Verdict(CONFIRMED, "ok", "The broker had confirmed every acknowledged record.")
 
 
 def gives_up_only_when_it_must(trace: Trace) -> Verdict:
@@ -59,7 +57,7 @@ def gives_up_only_when_it_must(trace: Trace) -> Verdict:
         if known.get(value, trace.duration) < op.return_ms:
             said += f", although the broker had confirmed it at {known[value]:,.0f} ms"
             return broken(GIVES_UP, trace, said, op)
-    return Verdict(GIVES_UP, "ok", _TEXT["ok-no-record-given"])
+    return Verdict(GIVES_UP, "ok", "No record was given up too soon.")
 
 
 def recovers(trace: Trace) -> Verdict:
@@ -71,4 +69,4 @@ def recovers(trace: Trace) -> Verdict:
             said = f"{value}, sent at {op.call_ms:,.0f} ms, never got “ok”, although there were "
             said += f"no faults after {calm:,.0f} ms"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-record-stored"], label=label)
+    return Verdict(name, "ok", "Every record was stored after the recovery.", label=label)

@@ -10,13 +10,11 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.deeds import SENT
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Message, Trace
 from dsviz.trace._history import Operation
 
-_TEXT = feedback_text(__file__)
 SIZE, ROOM, IN_FLIGHT = 4, 16, 3  # records in a batch and in the client; batches under way
 LINGER, DEADLINE = 20, 150  # ms
 Sent = tuple[float, Message]
@@ -74,7 +72,7 @@ def writes(trace: Trace) -> dict[str, Operation]:
     return {op.value: op for op in trace.history() if op.f == "write"}
 
 
-@labeled(_TEXT["label-batches-limited"])
+@labeled("batches are limited")
 def small_batches(trace: Trace) -> Verdict:
     """Judge: no batch is too large, and no more of them are under way than may be."""
     name, found, calls = "keeps to its limits", batches(trace), writes(trace)
@@ -92,10 +90,10 @@ def small_batches(trace: Trace) -> Verdict:
             said = f"the batch with {first.value} left at {batch.begin:,.0f} ms"
             said += f", when {others} others were in flight"
             return _broken_at(batch.begin, name, said, first)
-    return Verdict(name, "ok", _TEXT["ok-no-batch-too"])
+    return Verdict(name, "ok", "No batch was too large, and the in-flight limit was respected.")
 
 
-@labeled(_TEXT["label-batches-leave-time"])
+@labeled("batches leave on time")
 def leaves_in_time(trace: Trace) -> Verdict:
     """Judge: a record waits no longer than it has to, if a batch more may be under way."""
     name, found, let_in, calls = "leaves in time", batches(trace), taken(trace), writes(trace)
@@ -116,7 +114,7 @@ def leaves_in_time(trace: Trace) -> Verdict:
                 else f"although its batch was full at {full:,.0f} ms"
             )
             return _broken_at(batch.begin, name, f"{said}, {why}", calls[value])
-    return Verdict(name, "ok", _TEXT["ok-every-batch-sent"])
+    return Verdict(name, "ok", "Every batch was sent on time.")
 
 
 def _broken_at(at: float, name: str, sentence: str, op: Operation) -> Verdict:
@@ -132,7 +130,7 @@ def _free_slot(earlier: list[Batch]) -> float:
     return max(waits, default=0.0)
 
 
-@labeled(_TEXT["label-send-blocks-exactly"])
+@labeled("send() blocks exactly when the buffer is full")
 def keeps_to_its_room(trace: Trace) -> Verdict:
     """Judge: the client never holds more records than it may, and lets in who has room."""
     name, let_in, calls = "keeps to its room", taken(trace), writes(trace)
@@ -155,10 +153,10 @@ def keeps_to_its_room(trace: Trace) -> Verdict:
         if value in let_in:
             held.append((batch.end, batch.confirmed) if batch else (answered, answered))
         turn = max(turn, at)
-    return Verdict(name, "ok", _TEXT["ok-buffer-used-up"])
+    return Verdict(name, "ok", "The buffer was used up to its limit, and never beyond it.")
 
 
-@labeled(_TEXT["label-outcomes-reported-deadline"])
+@labeled("outcomes are reported by the deadline")
 def tells_in_time(trace: Trace) -> Verdict:
     """Judge: whoever sends a record is told what became of it, before its deadline is over."""
     name = "tells in time"
@@ -168,10 +166,10 @@ def tells_in_time(trace: Trace) -> Verdict:
         if late and due < trace.duration and not _restarted(trace):
             said = f"{value} was sent at {op.call_ms:,.0f} ms, but by {due:,.0f} ms"
             return _broken_at(due, name, f"{said} no outcome had been reported", op)
-    return Verdict(name, "ok", _TEXT["ok-every-outcome-reported"])
+    return Verdict(name, "ok", "Every outcome was reported by its deadline.")
 
 
-@labeled(_TEXT["label-record-never-left"])
+@labeled("a record that never left has failed")
 def knows_what_never_left(trace: Trace) -> Verdict:
     """Judge: of a record that never left the client, its sender is told that it failed."""
     name, left = "knows what never left", {v for one in batches(trace) for v in one.values}
@@ -179,10 +177,10 @@ def knows_what_never_left(trace: Trace) -> Verdict:
         if op.status == "info" and op.return_ms is not None and value not in left:
             said = f"{value} never left the producer, but at {op.return_ms:,.0f} ms it"
             return broken(name, trace, f"{said} got “unknown” instead of “fail”", op)
-    return Verdict(name, "ok", _TEXT["ok-no-record-got"])
+    return Verdict(name, "ok", "No record got “unknown” without having been sent.")
 
 
-@labeled(_TEXT["label-records-stored-order"])
+@labeled("records are stored in order")
 def in_order(trace: Trace) -> Verdict:
     """Judge: the log has the records in the order in which they were sent."""
     name = "in order"
@@ -192,7 +190,7 @@ def in_order(trace: Trace) -> Verdict:
             if place[value] < place[before]:
                 said = f"{value} was sent before {before} but comes after it in the log"
                 return broken(name, trace, said, read)
-    return Verdict(name, "ok", _TEXT["ok-log-order"])
+    return Verdict(name, "ok", "The log is in order.")
 
 
 def flushes(trace: Trace) -> Verdict:
@@ -200,7 +198,7 @@ def flushes(trace: Trace) -> Verdict:
     name = "flushes"
     for flush in (op for op in _flushes(trace) if op.status != "ok"):
         said = f"the flush that was called at {flush.call_ms:,.0f} ms was never answered"
-        return broken(name, trace, said, flush, label=_TEXT["label-every-flush-answered"])
+        return broken(name, trace, said, flush, label="every flush is answered")
     for flush in (op for op in trace.history() if op.f == "flush" and op.status == "ok"):
         for value, op in writes(trace).items():
             still_open = op.return_ms is None or op.return_ms > (flush.return_ms or 0.0)
@@ -211,12 +209,12 @@ def flushes(trace: Trace) -> Verdict:
                     trace,
                     f"{said}, sent before it, had no outcome yet",
                     flush,
-                    label=_TEXT["label-flush-waits-earlier"],
+                    label="a flush waits for earlier records",
                 )
-    return Verdict(name, "ok", _TEXT["ok-every-flush-waited"])
+    return Verdict(name, "ok", "Every flush waited for the records sent before it.")
 
 
-@labeled(_TEXT["label-batches-linger"])
+@labeled("batches linger")
 def waits_for_company(trace: Trace) -> Verdict:
     """Judge what it costs: no batch leaves half empty before its time."""
     name, let_in, calls = "waits for company", taken(trace), writes(trace)
@@ -228,7 +226,7 @@ def waits_for_company(trace: Trace) -> Verdict:
             said = f"{batch.values[0]} left at {batch.begin:,.0f} ms, after {age:,.0f} ms"
             text = f"{said}, in a batch with room for more"
             return broken(name, trace, text, calls[batch.values[0]])
-    return Verdict(name, "ok", _TEXT["ok-no-partly-filled"])
+    return Verdict(name, "ok", "No partly filled batch was sent early.")
 
 
 def _flushes(trace: Trace) -> Iterator[Operation]:

@@ -18,7 +18,6 @@ from dsviz.concepts.producer_batching.lab._properties import (
     writes,
 )
 from dsviz.concepts.producer_batching.lab._situations import EVERYTHING
-from dsviz.content._wording import feedback_text
 from dsviz.grading._search import (
     FaultModel,
     Links,
@@ -35,8 +34,6 @@ from dsviz.sim.faults import Duplicate, Fault
 from dsviz.sim.node import Client
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def _few_duplicates(faults: Sequence[Fault]) -> bool:
@@ -85,7 +82,7 @@ def nothing_is_left_behind(trace: Trace) -> Verdict:
         if value not in left and failed > (due := max(since + LINGER, free)) + 1:
             said = f"{value} could have left at {due:,.0f} ms, but had not by {failed:,.0f} ms"
             return broken(name, trace, said, calls[value], label="batches leave on time")
-    return Verdict(name, "ok", _TEXT["no-record-left"])
+    return Verdict(name, "ok", "No record was left behind.")
 
 
 _FAULTS = Search("faults", cluster, MODEL, (*EVERYTHING, nothing_is_left_behind), runs=660)

@@ -45,73 +45,46 @@ NO_FLUSH = Setting(without_flush, (*SENDING, invariants.recovers), ("Producer",)
 COST = Setting(cluster, (LOG[0], mine.waits_for_company), ("Producer",))
 RULES = {
     "keeps to its limits": Rule(2),
-    "leaves in time": Rule(3, _TEXT["rule-3-leaves-time"]),
-    "keeps to its room": Rule(7, _TEXT["rule-7-keeps-room"]),
-    "tells in time": Rule(8, _TEXT["rule-8-tells-time"]),
-    "knows what never left": Rule(8, _TEXT["rule-8-knows-what-never"]),
+    "leaves in time": Rule(3, "Do you look for a batch to send whenever something changes?"),
+    "keeps to its room": Rule(7, "Which records occupy the buffer, and when is each released?"),
+    "tells in time": Rule(8, "The deadline runs from the call of send(), wherever the record is."),
+    "knows what never left": Rule(8, "Can the broker store a record that you never sent?"),
     invariants.GIVES_UP: Rule(8),
-    invariants.CONFIRMED: Rule(1, _TEXT["rule-1-only-stored-records"]),
+    invariants.CONFIRMED: Rule(1, "Which batches does a reply from the broker confirm?"),
     "acked records survive": Rule(1),
-    "failed means absent": Rule(1, _TEXT["rule-1-failed-means-absent"]),
-    invariants.NUMBERED: Rule(5, _TEXT["rule-5-batch-keeps-number"]),
+    "failed means absent": Rule(1, "A batch that was sent may still be stored."),
+    invariants.NUMBERED: Rule(5, "The broker recognizes a retry only by its number."),
     "no record twice": Rule(5),
     "what was read stays": Rule(5),
     "in order": Rule(5),
     "goes on": Rule(6),
-    "flushes": Rule(9, _TEXT["rule-9-flushes"]),
-    "waits for company": Rule(4, _TEXT["rule-4-waits-company"], cost=True),
+    "flushes": Rule(9, "Several calls of flush() may wait. When may each return?"),
+    "waits for company": Rule(4, "When may you send a batch that is not full?", cost=True),
     "no errors": Rule(10),
     "comes to rest": Rule(10),
 }
 
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 SENDS_AGAIN = (
+    Situation(*_TEXT.situation("acknowledgments-lost"), lambda at: [Cut("b", "p", at, 40)]),
+    Situation(*_TEXT.situation("replica-briefly-unreachable"), lambda at: [Cut("r", "b", at, 70)]),
+    Situation(*_TEXT.situation("batch-lost"), lambda at: [Cut("p", "b", at, 40)]),
     Situation(
-        _TEXT["run-acknowledgments-lost"],
-        _TEXT["acknowledgments-lost"],
-        lambda at: [Cut("b", "p", at, 40)],
-    ),
-    Situation(
-        _TEXT["run-replica-briefly-unreachable"],
-        _TEXT["replica-briefly-unreachable"],
-        lambda at: [Cut("r", "b", at, 70)],
-    ),
-    Situation(
-        _TEXT["run-batch-lost"],
-        _TEXT["batch-lost"],
-        lambda at: [Cut("p", "b", at, 40)],
-    ),
-    Situation(
-        _TEXT["run-replies-delayed-duplicated"],
-        _TEXT["replies-delayed-duplicated"],
+        *_TEXT.situation("replies-delayed-and-duplicated"),
         lambda at: [Delay(45, "b", "p", at, 60), Duplicate(1.0, "b", "p", at, 120)],
     ),
     Situation(
-        _TEXT["run-refusal-arrives-after"],
-        _TEXT["refusal-arrives-after-batch-stored"],
+        *_TEXT.situation("refusal-arrives-after-batch-stored"),
         lambda at: [Cut("r", "b", at - 30, 80), Delay(150, "b", "p", at, 50)],
     ),
 )
 HOLDS_OUT = (
-    Situation(
-        _TEXT["run-nothing-reaches-broker"],
-        _TEXT["nothing-reaches-broker"],
-        lambda at: [Cut("p", "b", at, 320)],
-    ),
-    Situation(
-        _TEXT["run-broker-freezes"],
-        _TEXT["broker-freezes"],
-        lambda at: [Pause("b", at, 320)],
-    ),
+    Situation(*_TEXT.situation("nothing-reaches-broker"), lambda at: [Cut("p", "b", at, 320)]),
+    Situation(*_TEXT.situation("broker-freezes"), lambda at: [Pause("b", at, 320)]),
 )
-DIES = Situation(
-    _TEXT["run-producer-crashes-restarts"],
-    _TEXT["dies"],
-    lambda at: [Crash("p", at), Restart("p", at + 30)],
-)
+DIES = Situation(*_TEXT.situation("dies"), lambda at: [Crash("p", at), Restart("p", at + 30)])
 FLUSH_AT_LIMIT = Situation(
-    _TEXT["run-application-flushes-while"],
-    _TEXT["flush-at-limit"],
+    *_TEXT.situation("flush-at-limit"),
     setting=replace(
         RUNS, cluster=partial(few_records, times=range(10, 23), flushes=(24,)), begin=0, spread=1
     ),
@@ -126,15 +99,15 @@ ONCE = situations(
     *SENDS_AGAIN,
     DIES,
     FLUSH_AT_LIMIT,
-    label=_TEXT["label-records-stored-once"],
+    label="records are stored once and in order",
 )
-LASTS = situations(RUNS, "holds out", 2, *HOLDS_OUT, label=_TEXT["label-limits-hold-during"])
+LASTS = situations(RUNS, "holds out", 2, *HOLDS_OUT, label="limits hold during an outage")
 GRADED = (
     ONCE,
     LASTS,
-    situations(COST, "waits for company", 1, CALM, label=_TEXT["label-batches-linger"]),
+    situations(COST, "waits for company", 1, CALM, label="batches linger"),
 )
 HIDDEN = hidden(
     RUNS, "mishaps of all kinds, hidden seeds", 3, ONCE, LASTS,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds"
 )  # fmt: skip

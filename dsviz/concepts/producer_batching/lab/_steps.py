@@ -40,7 +40,7 @@ def all_are_acknowledged(trace: Trace) -> Verdict:
         if op.status != "ok":
             said = f"{value}, sent at {op.call_ms:,.0f} ms, never got “ok”"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-record-acknowledged"], label=label)
+    return Verdict(name, "ok", "Every record was acknowledged.", label=label)
 
 
 def unsent_records_fail(trace: Trace) -> Verdict:
@@ -53,7 +53,7 @@ def unsent_records_fail(trace: Trace) -> Verdict:
         if due < left.get(value, trace.duration) and not failed:
             said = f"{value} had not left the producer by its deadline at {due - 1:,.0f} ms"
             return Verdict(name, "violated", f"{said}, but did not get “fail”", due, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-unsent-record"], label=label)
+    return Verdict(name, "ok", "Every unsent record failed in time.", label=label)
 
 
 def flush_skips_the_linger(trace: Trace) -> Verdict:
@@ -63,7 +63,7 @@ def flush_skips_the_linger(trace: Trace) -> Verdict:
         if op.f == "flush" and (took := (op.return_ms or 0.0) - (op.call_ms or 0.0)) > 2 * WIRE + 1:
             said = f"flush() took {took:,.0f} ms, although a round trip takes only {2 * WIRE} ms"
             return broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-flush-prompt"], label=label)
+    return Verdict(name, "ok", "Every flush was prompt.", label=label)
 
 
 def _small(times: Sequence[int], *more: Property, flushes: Sequence[int] = ()) -> Setting:
@@ -87,21 +87,11 @@ BATCHING = (all_are_acknowledged, mine.keeps_to_its_room, mine.waits_for_company
 GIVING_UP = (invariants.gives_up_only_when_it_must, mine.knows_what_never_left)
 FIVE = (10, 12, 14, 16, 20)
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm-2"])
-TWICE = Situation(
-    _TEXT["run-acknowledgments-arrive-twice"],
-    _TEXT["twice"],
-    lambda at: [Duplicate(1.0, "b", "p", 0, 50)],
-)
-LOST = Situation(
-    _TEXT["run-batch-lost"],
-    _TEXT["lost"],
-    lambda at: [Cut("p", "b", 10, 10)],
-)
-FROZEN = Situation(_TEXT["run-broker-freezes"], HOLDS_OUT[1].advice, lambda at: [Pause("b", 5, 70)])
-CUT_OFF = Situation(
-    _TEXT["run-nothing-reaches-broker"], HOLDS_OUT[0].advice, lambda at: [Cut("p", "b", 5, 200)]
-)
+CALM = Situation(*_TEXT.situation("no-faults"))
+TWICE = Situation(*_TEXT.situation("twice"), lambda at: [Duplicate(1.0, "b", "p", 0, 50)])
+LOST = Situation(*_TEXT.situation("lost"), lambda at: [Cut("p", "b", 10, 10)])
+FROZEN = Situation(_TEXT.name("frozen"), HOLDS_OUT[1].advice, lambda at: [Pause("b", 5, 70)])
+CUT_OFF = Situation(_TEXT.name("cut-off"), HOLDS_OUT[0].advice, lambda at: [Cut("p", "b", 5, 200)])
 
 CHECKS = (
     step("send", _small((10, 20, 40), all_are_acknowledged), _with("BasicProducer"), CALM, TWICE),
@@ -110,14 +100,14 @@ CHECKS = (
         "linger",
         _small((*FIVE, 32, 45, 60), *BATCHING),
         _with("LingeringProducer"),
-        replace(CALM, name=_TEXT["run-records-arrive-slowly"], setting=_small(FIVE)),
+        replace(CALM, name=_TEXT.name("records-arrive-slowly"), setting=_small(FIVE)),
         CALM,
     ),
     step(
         "limit",
         _small(range(10, 28), all_are_acknowledged, mine.waits_for_company),
         _with("LimitedProducer"),
-        Situation(_TEXT["run-burst-records"], _TEXT["burst-records"]),
+        Situation(*_TEXT.situation("burst-of-records")),
     ),
     step("retry", _small(FIVE, all_are_acknowledged), _with("RetryingProducer"), LOST),
     step("retry", NO_FLUSH, _with("RetryingProducer"), *SENDS_AGAIN),
@@ -132,7 +122,9 @@ CHECKS = (
         "flush",
         _small(FIVE, mine.flushes, flush_skips_the_linger, flushes=(22, 24)),
         _with("Producer"),
-        replace(CALM, name=_TEXT["run-application-flushes"], advice=_TEXT["application-flushes"]),
+        replace(
+            CALM, name=_TEXT.name("application-flushes"), advice=_TEXT.advice("application-flushes")
+        ),
     ),
     step("flush", RUNS, _with("Producer"), FLUSH_AT_LIMIT, CALM, HOLDS_OUT[1]),
     step("flush", COST, _with("Producer"), CALM),

@@ -5,18 +5,17 @@ from __future__ import annotations
 from dsviz.concepts.quorum.lab._cluster import read
 from dsviz.concepts.quorum.lab._situations import FINISHED
 from dsviz.concepts.quorum.lab._steps import Run, write
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives, fault, in_flight
 from dsviz.sim.faults import Crash, Cut, Delay
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 FAULTS = Run(
-    _TEXT["run-finished-store"],
+    "The finished store",
     115,
     {"c1": [write("w1", "k1", 0)], "c2": [read("k2", 60)]},
     (Cut("k1", "r3", at=12), Crash("r1", at=48), Delay(4.0, "r2", "k2")),

@@ -56,7 +56,7 @@ def calm(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         "c3": [read("k2", 10), read("k1"), read("k2", key="y"), read("k2")],
     }
     scenario = cluster(classes, "calm", n, work)
-    yield Case(_TEXT["run-calm"], scenario, seed, _TEXT["calm"])
+    yield Case(_TEXT.name("calm"), scenario, seed, _TEXT.advice("calm"))
 
 
 def turns(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -67,7 +67,7 @@ def turns(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         "c2": [v.write("k2", 300), read("k2"), read("k1")],
     }
     scenario = cluster(classes, "turns", n, work)
-    yield Case(_TEXT["run-two-coordinators-take"], scenario, seed, _TEXT["turns"])
+    yield Case(_TEXT.name("turns"), scenario, seed, _TEXT.advice("turns"))
 
 
 def skewed_clocks(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -79,7 +79,7 @@ def skewed_clocks(classes: Classes, n: int, seed: int) -> Iterator[Case]:
     }
     faults = [ClockSkew("k2", -10_000.0)]
     scenario = cluster(classes, "skewed clocks", n, work, faults)
-    yield Case(_TEXT["run-clocks-disagree"], scenario, seed, _TEXT["skewed-clocks"])
+    yield Case(_TEXT.name("skewed-clocks"), scenario, seed, _TEXT.advice("skewed-clocks"))
 
 
 def slow_write(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -94,7 +94,7 @@ def slow_write(classes: Classes, n: int, seed: int) -> Iterator[Case]:
     faults: list[Fault] = [Delay(70.0, "k1", r, at=200) for r in replicas(n)[1:]]
     faults += only("k2", near, n) + only("k3", last(n), n)
     scenario = cluster(classes, "slow write", n, work, faults)
-    yield Case(_TEXT["run-slow-write"], scenario, seed, _TEXT["slow-write"])
+    yield Case(_TEXT.name("slow-write"), scenario, seed, _TEXT.advice("slow-write"))
 
 
 def slow_read(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -110,7 +110,7 @@ def slow_read(classes: Classes, n: int, seed: int) -> Iterator[Case]:
     faults += [Delay(45.0, "k2", r) for r in near[1:]]
     faults += only("k2", near, n) + only("k3", last(n), n)
     scenario = cluster(classes, "slow read", n, work, faults)
-    yield Case(_TEXT["run-slow-write-slow"], scenario, seed, _TEXT["slow-read"])
+    yield Case(_TEXT.name("slow-read"), scenario, seed, _TEXT.advice("slow-read"))
 
 
 def disjoint_sets(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -122,7 +122,7 @@ def disjoint_sets(classes: Classes, n: int, seed: int) -> Iterator[Case]:
     faults += [Delay(60.0, "k1", r) for r in first(n)[1:]]
     faults += [Delay(40.0, shared, "k2")]
     scenario = cluster(classes, "barely meeting", n, work, faults)
-    yield Case(_TEXT["run-quorums-overlap-one"], scenario, seed, _TEXT["disjoint-sets"])
+    yield Case(_TEXT.name("disjoint-sets"), scenario, seed, _TEXT.advice("disjoint-sets"))
 
 
 def dying_coordinator(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -140,9 +140,9 @@ def dying_coordinator(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         faults += [Crash("k1", at=at), Restart("k1", at=at + 60)]
         faults += [Partition(("k1",), ("r1",), at=at + 50)]
         faults += only("k2", first(n), n) + only("k3", last(n), n)
-        name = _TEXT["run-coordinator-dies-mid"]
+        name = _TEXT.name("dying-coordinator")
         scenario = cluster(classes, "dying coordinator", n, work, faults)
-        yield Case(name, scenario, seed, _TEXT["dying-coordinator"])
+        yield Case(name, scenario, seed, _TEXT.advice("dying-coordinator"))
 
 
 def half_done_write(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -159,7 +159,7 @@ def half_done_write(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         faults += [Cut("k1", r, at=at) for r in replicas(n)[1:]]
         faults += [Crash("k1", at=at)]
         faults += only("k2", first(n), n) + only("k3", last(n), n)
-        name = _TEXT["run-coordinator-dies-mid-write"]
+        name = _TEXT.name("half-done-write")
         yield Case(name, cluster(classes, "half-done write", n, work, faults), seed)
 
 
@@ -178,9 +178,9 @@ def late_answers(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         ]
         faults += [Cut("k1", r, at=at, duration=200) for r in replicas(n)[1:]]
         faults += only("k2", last(n), n)
-        name = _TEXT["run-answers-older-operation"]
+        name = _TEXT.name("late-answers")
         scenario = cluster(classes, "late answers", n, work, faults)
-        yield Case(name, scenario, seed, _TEXT["late-answers"])
+        yield Case(name, scenario, seed, _TEXT.advice("late-answers"))
 
 
 def everything_twice(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -194,7 +194,7 @@ def everything_twice(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         faults: list[Fault] = between(Duplicate, 1.0, ("k1",), n)
         faults += [Cut("k1", r, at=100.0 + after, duration=200) for r in replicas(n)[1:]]
         faults += only("k2", last(n), n)
-        name = _TEXT["run-every-message-arrives"]
+        name = _TEXT.name("everything-twice")
         yield Case(name, cluster(classes, "everything twice", n, work, faults), seed)
 
 
@@ -208,9 +208,7 @@ def late_store(classes: Classes, n: int, seed: int) -> Iterator[Case]:
     }
     faults: list[Fault] = [Delay(150.0, "k1", end)]
     faults += only("k2", last(n), n) + only("k3", (*early, end), n)
-    yield Case(
-        _TEXT["run-old-message-comes"], cluster(classes, "late store", n, work, faults), seed
-    )
+    yield Case(_TEXT.name("late-store"), cluster(classes, "late store", n, work, faults), seed)
 
 
 def power_after_answer(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -225,9 +223,9 @@ def power_after_answer(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         }
         faults: list[Fault] = [PowerLoss(("r1",), at=at), Restart("r1", at=at + 10)]
         faults += only("k1", first(n), n) + only("k2", reader, n)
-        name = _TEXT["run-replica-loses-power"]
+        name = _TEXT.name("power-after-answer")
         scenario = cluster(classes, "power loss", n, work, faults, sync_ms=SLOW_SYNC)
-        yield Case(name, scenario, seed, _TEXT["power-after-answer"])
+        yield Case(name, scenario, seed, _TEXT.advice("power-after-answer"))
 
 
 def two_sides(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -249,9 +247,7 @@ def blackout(classes: Classes, n: int, seed: int) -> Iterator[Case]:
     v = Values(seed)
     work = {"c1": [v.write("k1", 0), read("k1")], "c2": [read("k2", 0), v.write("k2"), read("k2")]}
     faults = [Partition(("k1", "k2"), replicas(n), at=0, duration=450)]
-    yield Case(
-        _TEXT["run-no-replica-reachable"], cluster(classes, "blackout", n, work, faults), seed
-    )
+    yield Case(_TEXT.name("blackout"), cluster(classes, "blackout", n, work, faults), seed)
 
 
 def rolling_restart(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -261,7 +257,7 @@ def rolling_restart(classes: Classes, n: int, seed: int) -> Iterator[Case]:
     faults: list[Fault] = []
     for i, name in enumerate(replicas(n)):
         faults += [Crash(name, at=150.0 + 60 * i), Restart(name, at=170.0 + 60 * i)]
-    yield Case(_TEXT["run-replicas-restarted"], cluster(classes, "restarts", n, work, faults), seed)
+    yield Case(_TEXT.name("rolling-restart"), cluster(classes, "restarts", n, work, faults), seed)
 
 
 def power_everywhere(classes: Classes, n: int, seed: int) -> Iterator[Case]:
@@ -272,7 +268,7 @@ def power_everywhere(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         work = {"c1": [v.write("k1", 0), v.write("k1", 100)], "c2": reads("k2", 220, 2)}
         faults: list[Fault] = [PowerLoss(replicas(n), at=at)]
         faults += [Restart(r, at=at + 20) for r in replicas(n)]
-        name = _TEXT["run-all-replicas-lose"]
+        name = _TEXT.name("power-everywhere")
         yield Case(name, cluster(classes, "power loss", n, work, faults, sync_ms=SLOW_SYNC), seed)
 
 

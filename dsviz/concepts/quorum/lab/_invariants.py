@@ -7,11 +7,9 @@ from typing import Any
 
 from dsviz.check.timeline import field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.grading.register import holds
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 DURABLE = "a value is durable on a majority before ok"
 
 
@@ -50,4 +48,4 @@ def durable_on_a_majority(trace: Trace) -> Verdict:
                 )
                 said += f"only {len(durable[value])} of {len(replicas)} replicas had synced it"
                 return step.violation(DURABLE, said)
-    return Verdict(DURABLE, "ok", _TEXT["ok-every-value-durable"])
+    return Verdict(DURABLE, "ok", "Every value was durable on a majority before it was reported.")

@@ -38,7 +38,7 @@ def racing_writes(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         faults += [Delay(30.0, writer, r) for r in first(n)[:-1] if writer != "k1"]
         faults += only("k3", first(n), n) + only("k4", last(n), n)
         yield Case(
-            _TEXT["run-two-writes-race"], cluster(classes, "racing writes", n, work, faults), seed
+            _TEXT.name("racing-writes"), cluster(classes, "racing writes", n, work, faults), seed
         )
 
 
@@ -49,7 +49,7 @@ def largest_minority(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         work = {"c1": [v.write("k1", 0), v.write("k1", 100)], "c2": [read("k2", 160), read("k3")]}
         faults: list[Fault] = [Cut("k1", r, at=100.0 + after) for r in last(n)]
         faults += only("k2", first(n), n) + only("k3", last(n), n)
-        name = _TEXT["run-write-reaches-just"]
+        name = _TEXT.name("largest-minority")
         yield Case(name, cluster(classes, "largest minority", n, work, faults), seed)
 
 
@@ -67,7 +67,7 @@ def first_write_again(classes: Classes, n: int, seed: int) -> Iterator[Case]:
         faults += [PowerLoss(("k1",), at=at), Restart("k1", at=100)]
         faults += [Partition(("k1",), ("r1",), at=100)]
         faults += only("k2", first(n), n) + only("k3", last(n), n)
-        name = _TEXT["run-coordinator-loses-power"]
+        name = _TEXT.name("first-write-again")
         yield Case(name, cluster(classes, "first write again", n, work, faults), seed)
 
 
@@ -77,7 +77,7 @@ def replies_outlive_a_restart(classes: Classes, n: int, seed: int) -> Iterator[C
     faults: list[Fault] = [Delay(200.0, r, "k1", at=20, duration=30) for r in replicas(n)]
     faults += [Delay(20.0, "k1", r, at=200) for r in replicas(n)]
     faults += [PowerLoss(("k1",), at=45), Restart("k1", at=100)]
-    name = _TEXT["run-replies-arrive-after"]
+    name = _TEXT.name("replies-outlive-a-restart")
     yield Case(name, cluster(classes, "old replies", n, work, faults), seed)
 
 
@@ -90,9 +90,9 @@ def crash_then_power_loss(classes: Classes, n: int, seed: int) -> Iterator[Case]
         faults: list[Fault] = [Crash("r1", at=at), Restart("r1", at=at + 5)]
         faults += [PowerLoss(("r1",), at=300), Restart("r1", at=310)]
         faults += only("k1", first(n), n) + only("k2", ("r1", *last(n)[1:]), n)
-        name = _TEXT["run-replica-crashes-during"]
+        name = _TEXT.name("crash-then-power-loss")
         scenario = cluster(classes, "two faults", n, work, faults, sync_ms=20.0)
-        yield Case(name, scenario, seed, _TEXT["r1-crashes-during-sync-later"])
+        yield Case(name, scenario, seed, _TEXT.hint("sync-after-restart"))
 
 
 def aimed(classes: Classes, n: int, seed: int, runs: int) -> Iterator[Case]:
@@ -103,7 +103,7 @@ def aimed(classes: Classes, n: int, seed: int, runs: int) -> Iterator[Case]:
         "c2": [v.write("k2", 2), v.write("k2"), read("k2"), read("k1"), read("k2", 300)],
         "c3": [read("k1", 12), v.write("k1"), read("k2"), v.write("k2", key="y"), read("k1")],
     }
-    start = Case(_TEXT["run-three-busy-clients"], cluster(classes, "busy", n, work), seed)
+    start = Case(_TEXT.name("three-busy-clients"), cluster(classes, "busy", n, work), seed)
     # With a minority out of reach, every remaining reply matters.
     narrow = (*only("k1", first(n), n), *only("k2", last(n), n))
     apart = replace(start.scenario, faults=narrow)
@@ -116,4 +116,4 @@ def aimed(classes: Classes, n: int, seed: int, runs: int) -> Iterator[Case]:
         Kill((3, 60), everyone, power=True),
     )
     adversary = Adversary(replicas(n), moves, cases=runs, until=100, reach=60)
-    return adversary.upon([Case(_TEXT["run-two-quorums-overlap"], apart, seed), start])
+    return adversary.upon([Case(_TEXT.name("minimal-overlap"), apart, seed), start])

@@ -12,12 +12,10 @@ from dsviz.check.timeline import Step, field, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.quorum.lab._invariants import DURABLE
 from dsviz.concepts.quorum.lab._step_properties import KEEPS, NEVER, READS, UNIQUE, WRITES
-from dsviz.content._wording import feedback_text
 from dsviz.grading.properties import PATIENCE, WAITS
 from dsviz.grading.register import Register
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 Version = tuple[Any, ...]
 Held = dict[Any, Version]  # the highest version of each key
 
@@ -52,7 +50,7 @@ def _is_request(step: Step) -> bool:
 
 def quorums_hold(trace: Trace) -> Verdict:
     """Check rules 1 and 3 on the messages, unless the design has messages of its own."""
-    steps, ok = timeline(trace), Verdict(KEEPS, "ok", _TEXT["ok-rules-1-3"])
+    steps, ok = timeline(trace), Verdict(KEEPS, "ok", "Rules 1 and 3 held throughout the run.")
     sends = {step.data.id: step for step in steps if step.what == "send"}
     messages = (step.data for step in sends.values())
     if not all(_is_standard(msg) for msg in messages if "r" in _roles(msg)):
@@ -140,7 +138,7 @@ def _premature(steps: list[Step], sends: dict[Any, Step]) -> Iterator[Verdict]:
             synced = disks.synced[step.node].get(asked.key, NEVER)
             if asked.kind == "store" and synced < _version(asked):
                 did = f"acknowledged the version {asked.version} of {asked.key}"
-                yield step.violates(DURABLE, did, _TEXT["failed-before-synced-or"])
+                yield step.violates(DURABLE, did, "before it had synced that or a higher one")
 
 
 def _unfounded(steps: list[Step], sends: dict[Any, Step], replicas: list[str]) -> Iterator[Verdict]:
@@ -167,10 +165,10 @@ def _unfounded(steps: list[Step], sends: dict[Any, Step], replicas: list[str]) -
             did = f"answered {request.src}'s {request.kind} of {key} with {value!r}"
             if not high and writes:
                 did = f"acknowledged {request.src}'s write of {value!r} to {key}"
-                but = _TEXT["failed-but-not-sent"]
+                but = "but had not sent it with a counter above those in a majority's replies"
                 yield step.violates(WRITES, did, but)
             elif not high:
-                but = _TEXT["failed-which-not-newest"]
+                but = "which was not the newest value in the replies of a majority to that read"
                 yield step.violates(READS, did, but)
             elif 2 * count < size:
                 did = f"answered {request.src}'s {request.kind} of {value!r}"
@@ -204,7 +202,7 @@ def answers_in_time(trace: Trace) -> Verdict:
         said += f"although it could reach every replica from {since:,.0f} ms on"
         if since + PATIENCE <= end or _gave_up(steps, request.node, end):
             return Verdict(IN_TIME, "violated", said, since + PATIENCE, (request.event,))
-    return Verdict(IN_TIME, "ok", _TEXT["ok-every-operation-answered"])
+    return Verdict(IN_TIME, "ok", "Every operation was answered in time.")
 
 
 def _gave_up(steps: list[Step], node: str, end: float) -> bool:
@@ -225,13 +223,13 @@ def retries_stop(trace: Trace) -> Verdict:
 
     One timer that keeps running is accepted, because it may be the tick of all operations.
     """
-    ok = Verdict(STOPS, "ok", _TEXT["ok-no-operation-went"])
+    ok = Verdict(STOPS, "ok", "No operation went on after its answer.")
     steps = timeline(trace)
     idle = max([last_fault(trace), *(step.time for step in steps if _is_request(step))]) + IDLE
     late = [step for step in steps if step.time > idle and step.sends("fetch", "store")]
     if len({step.time for step in late}) > 2:
         did = f"was still sending “{late[-1].data.kind}”"
-        return late[-1].violates(STOPS, did, _TEXT["failed-long-after"])
+        return late[-1].violates(STOPS, did, "long after the last request and the last fault")
     timers = [timer for timer in trace.select("timer") if timer.time > idle]
     if not timers:
         return ok

@@ -8,12 +8,10 @@ from typing import Any
 
 from dsviz.check.timeline import Step, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import promises
 from dsviz.sim.faults import Partition
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 KEEPS = "a replica keeps the highest version"
 READS = "a read takes the highest version of a majority"
 WRITES = "a write stores a higher version"
@@ -27,7 +25,7 @@ NEVER = (0, 0)
 
 
 def _holds(name: str) -> Verdict:
-    return Verdict(name, "ok", _TEXT["ok-this-held-throughout"])
+    return Verdict(name, "ok", "This held throughout the run.")
 
 
 def _size(trace: Trace) -> int:
@@ -138,10 +136,10 @@ def writes_go_higher(trace: Trace) -> Verdict:
             sent[request.id].add(step.data.dst)
             did = f"sent {request.value} with the version {step.field('version')!r}"
             if 2 * len(heard) < size:
-                return step.violates(WRITES, did, _TEXT["failed-before-majority-told"])
+                return step.violates(WRITES, did, "before a majority had told it their versions")
             highest = max(map(_version, heard[: size // 2 + 1]))
             if len(_version(step.data)) < 2:
-                return step.violates(WRITES, did, _TEXT["failed-which-not-tuple"])
+                return step.violates(WRITES, did, "which is not a tuple (counter, tie-breaker)")
             if _version(step.data)[:1] <= highest[:1]:
                 but = f"whose counter is not above that of {highest}, which a replica had reported"
                 return step.violates(WRITES, did, but)

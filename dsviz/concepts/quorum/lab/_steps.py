@@ -116,13 +116,13 @@ def _step(
 
 
 LATE_STORE = Run(
-    _TEXT["run-older-version-arrives"],
+    _TEXT.name("older-version-arrives-late"),
     80,
     {},
     script=(_fetch(2), _store(20, "r1", (2, 0), "w2"), _store(40, "r1", (1, 0), "w1"), _fetch(60)),
 )
 TWO_KEYS = Run(
-    _TEXT["run-two-keys-duplicate"],
+    _TEXT.name("two-keys"),
     200,
     {},
     script=(
@@ -151,13 +151,13 @@ def _stale_replica(fresh: str, *faults: Fault, name: str, n: int = 3) -> Run:
 
 
 READS = (
-    _stale_replica("r2", name=_TEXT["run-fastest-stale"]),
-    _stale_replica("r1", name=_TEXT["run-second-stale"]),
-    _stale_replica("r3", name=_TEXT["run-three-of-five"], n=5),
-    _stale_replica("r2", Duplicate(1.0, "r1", "k1"), name=_TEXT["run-reply-twice"]),
-    _stale_replica("r3", Crash("r1", at=12), name=_TEXT["run-replica-down"]),
+    _stale_replica("r2", name=_TEXT.name("fastest-replica-stale")),
+    _stale_replica("r1", name=_TEXT.name("second-replica-stale")),
+    _stale_replica("r3", name=_TEXT.name("three-of-five-replicas-needed"), n=5),
+    _stale_replica("r2", Duplicate(1.0, "r1", "k1"), name=_TEXT.name("reply-arrives-twice")),
+    _stale_replica("r3", Crash("r1", at=12), name=_TEXT.name("one-down")),
     Run(
-        _TEXT["run-three-reads-once"],
+        _TEXT.name("equal-counters"),
         150,
         {client: [read("k1", 15, key)] for client, key in (("c1", "x"), ("c2", "y"), ("c3", "z"))},
         _slower("k1", {"r2": 4, "r3": 8}),
@@ -171,12 +171,12 @@ READS = (
 )
 
 IN_TURN = Run(
-    _TEXT["run-two-coordinators-write"],
+    _TEXT.name("in-turn"),
     150,
     {"c1": [write("w1", "k1", 0)], "c2": [write("w2", "k2", 45), read("k1", 90)]},
 )
 MANY_WRITES = Run(
-    _TEXT["run-two-keys-clock"],
+    _TEXT.name("many-writes"),
     300,
     {
         "c1": [write("plum", "k1", 0), write("pear", "k1", 50), write("fig", "k1", 100)],
@@ -196,17 +196,17 @@ def _slow_stores(n: int, *faults: Fault, name: str) -> Run:
 
 
 ONE_DOWN = Run(
-    _TEXT["run-replica-down"],
+    _TEXT.name("one-down"),
     150,
     {"c1": [write("w1", "k1", 0), read("k1", 60)]},
     (Crash("r1", at=1),),
 )
 WRITES = (
-    _slow_stores(3, name=_TEXT["run-slow-to-two"]),
-    _slow_stores(5, name=_TEXT["run-slow-to-three"]),
-    _slow_stores(3, Duplicate(1.0, "r1", "k1"), name=_TEXT["run-acknowledgment-twice"]),
+    _slow_stores(3, name=_TEXT.name("slow-write-of-three")),
+    _slow_stores(5, name=_TEXT.name("slow-write-of-five")),
+    _slow_stores(3, Duplicate(1.0, "r1", "k1"), name=_TEXT.name("acknowledgment-arrives-twice")),
     Run(
-        _TEXT["run-acknowledgment-previous-write"],
+        _TEXT.name("late-acknowledgment"),
         200,
         {"c1": [write("w1", "k1", 0), write("w2", "k1", 40)]},
         (
@@ -219,14 +219,14 @@ WRITES = (
 )
 
 OVERTAKEN = Run(
-    _TEXT["run-later-write-overtakes"],
+    _TEXT.name("overtaken"),
     250,
     {"c1": [write("w1", "k1", 0)], "c2": [write("w2", "k2", 5), write("w3", "k2", 120)]},
     tuple(Delay(40.0, "k1", r, duration=8) for r in replicas(3)),
 )
 RACES = (
     Run(
-        _TEXT["run-two-writes-once"],
+        _TEXT.name("two-writes-at-once"),
         170,
         {
             "c1": [write("w1", "k1", 0), read("k1", 70)],
@@ -235,17 +235,17 @@ RACES = (
         (*only("k1", ("r1", "r2"), 3), *only("k2", ("r2", "r3"), 3), Delay(3.0, "r2", "k2")),
     ),
     Run(
-        _TEXT["run-two-writes-once-through"],
+        _TEXT.name("concurrent-writes"),
         150,
         {"c1": [write("w1", "k1", 0)], "c2": [write("w2", "k1", 0)]},
     ),
     Run(
-        _TEXT["run-two-coordinators-choose"],
+        _TEXT.name("simultaneous-versions"),
         150,
         {"c1": [write("w1", "k1", 0)], "c2": [write("w2", "k2", 0)]},
     ),
     Run(
-        _TEXT["run-coordinator-restarts-during"],
+        _TEXT.name("coordinator-restarts-during-write"),
         150,
         {"c1": [write("w1", "k1", 0)], "c2": [write("w2", "k1", 60)]},
         (*_lost("k1", replicas(3), 12, 30), PowerLoss(("k1",), at=30), Restart("k1", at=45)),
@@ -265,26 +265,26 @@ def _partial_write(n: int) -> Run:
     return Run(f"a write reaches {n // 2} of {n} replicas", 180, work, faults, n=n)
 
 
-UNWRITTEN = Run(_TEXT["run-key-never-written"], 80, {"c1": [read("k1", 0)]})
+UNWRITTEN = Run(_TEXT.name("unwritten"), 80, {"c1": [read("k1", 0)]})
 
 _ONE_WRITE = {"c1": [write("w1", "k1", 0)]}
 LOSSES = (
-    Run(_TEXT["run-two-fetch-messages"], 180, _ONE_WRITE, _lost("k1", ("r2", "r3"), 0, 30)),
-    Run(_TEXT["run-two-store-messages"], 180, _ONE_WRITE, _lost("k1", ("r2", "r3"), 12, 30)),
+    Run(_TEXT.name("two-fetch-messages-lost"), 180, _ONE_WRITE, _lost("k1", ("r2", "r3"), 0, 30)),
+    Run(_TEXT.name("two-store-messages-lost"), 180, _ONE_WRITE, _lost("k1", ("r2", "r3"), 12, 30)),
     Run(
-        _TEXT["run-two-operations-lose"],
+        _TEXT.name("loss-in-both-phases"),
         400,
         {"c1": [write("w1", "k1", 0)], "c2": [read("k1", 2)]},
         (*_lost("k1", replicas(3), 0, 30), *_lost("k1", replicas(3), 62, 70)),
     ),
     Run(
-        _TEXT["run-no-replica-reachable-700"],
+        _TEXT.name("all-replicas-unreachable"),
         890,
         _ONE_WRITE,
         (Partition(("k1",), replicas(3), at=0, duration=700),),
     ),
     Run(
-        _TEXT["run-acknowledgments-lost-other"],
+        _TEXT.name("lost-acks-and-duplicates"),
         300,
         _ONE_WRITE,
         (
@@ -293,7 +293,9 @@ LOSSES = (
         ),
     ),
     Run(
-        _TEXT["run-nothing-left-retry"], IDLE + 400, {"c1": [write("w1", "k1", 0), read("k1", 50)]}
+        _TEXT.name("nothing-left-to-retry"),
+        IDLE + 400,
+        {"c1": [write("w1", "k1", 0), read("k1", 50)]},
     ),
 )
 
@@ -304,13 +306,13 @@ def _blackout(at: float) -> tuple[Fault, ...]:
 
 OUTAGES = (
     Run(
-        _TEXT["run-all-replicas-lose"],
+        _TEXT.name("power-everywhere"),
         130,
         {"c1": [write("w1", "k1", 0), read("k1", 70)]},
         _blackout(45),
     ),
     Run(
-        _TEXT["run-two-keys-slow"],
+        _TEXT.name("two-power-failures"),
         800,
         {
             "c1": [write("w1", "k1", 30), write("w2", "k1", 250), read("k1", 560)],
@@ -320,7 +322,7 @@ OUTAGES = (
         sync_ms=SLOW_SYNC,
     ),
     Run(
-        _TEXT["run-older-version-arrives"],
+        _TEXT.name("older-version-arrives-late"),
         260,
         {"c1": [write("w1", "k1", 0)], "c2": [write("w2", "k2", 40), read("k3", 150)]},
         (
@@ -333,7 +335,7 @@ OUTAGES = (
     UNWRITTEN,
 )
 CRASH_IN_SYNC = Run(
-    _TEXT["run-r1-crashes-during"],
+    _TEXT.name("crash-in-sync"),
     300,
     {"c1": [write("w1", "k1", 30)], "c2": [read("k2", 170)]},
     (
@@ -356,7 +358,7 @@ CHECKS = (
         "store",
         ("MemoryReplica",),
         (holds.replicas_reply,),
-        _TEXT["older-version-arrives-late"],
+        _TEXT.hint("step-store"),
         LATE_STORE,
         TWO_KEYS,
     ),
@@ -364,14 +366,14 @@ CHECKS = (
         "fetch",
         ("MemoryReplica", "Reader"),
         (holds.reads_take_the_highest, _ANSWERED),
-        _TEXT["fastest-replica-stale"],
+        _TEXT.hint("step-fetch"),
         *READS,
     ),
     _step(
         "version",
         ("MemoryReplica", "Writer"),
         (holds.writes_go_higher, linearizable, _ANSWERED),
-        _TEXT["two-coordinators-write-turn"],
+        _TEXT.hint("step-version"),
         IN_TURN,
         MANY_WRITES,
     ),
@@ -379,21 +381,21 @@ CHECKS = (
         "majority",
         ("MemoryReplica", "QuorumWriter"),
         (linearizable, holds.writes_are_confirmed, _ANSWERED),
-        _TEXT["write-slow-reach-r2-r3"],
+        _TEXT.hint("step-majority"),
         *WRITES,
     ),
     _step(
         "unique",
         ("MemoryReplica", "UniqueWriter"),
         (linearizable, holds.versions_are_unique, _ANSWERED),
-        _TEXT["two-writes-once"],
+        _TEXT.hint("step-unique"),
         *RACES,
     ),
     _step(
         "unique",
         ("MemoryReplica", "UniqueWriter"),
         (holds.writes_go_higher, linearizable, _ANSWERED),
-        _TEXT["two-keys-clock-behind"],
+        _TEXT.hint("counter-above-highest"),
         MANY_WRITES,
         OVERTAKEN,
     ),
@@ -401,7 +403,7 @@ CHECKS = (
         "repair",
         ("MemoryReplica", "RepairingCoordinator"),
         (*_CONFIRMED, _ANSWERED),
-        _TEXT["write-reaches-1-3-replicas"],
+        _TEXT.hint("step-repair"),
         _partial_write(3),
         _partial_write(5),
         UNWRITTEN,
@@ -411,21 +413,21 @@ CHECKS = (
         "retry",
         ("MemoryReplica", "AbdCoordinator"),
         (*_CONFIRMED, holds.retries_get_through, retries_stop),
-        _TEXT["two-fetch-messages-lost"],
+        _TEXT.hint("step-retry"),
         *LOSSES,
     ),
     _step(
         "persist",
         ("DurableReplica", "AbdCoordinator"),
         _DURABLE,
-        _TEXT["all-replicas-lose-power"],
+        _TEXT.hint("step-persist"),
         *OUTAGES,
     ),
     _step(
         "recover",
         ("AbdReplica", "AbdCoordinator"),
         _DURABLE,
-        _TEXT["r1-crashes-during-sync-later"],
+        _TEXT.hint("sync-after-restart"),
         CRASH_IN_SYNC,
         *OUTAGES,
     ),

@@ -5,21 +5,20 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.concepts.rate_limiting.lab._cluster import Flow, cluster
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import arrives, fault, shows
 from dsviz.sim.faults import Partition
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _partition(classes: Classes) -> Scenario:
     made = cluster((Flow("g1", 8), Flow("g2", 205)), classes, 1, 0)
     faults = (Partition("g1", "coord", 180),)
-    return replace(made, name=_TEXT["run-finished-limiter"], duration=600, faults=faults)
+    return replace(made, name="The finished limiter", duration=600, faults=faults)
 
 
 def _steady(classes: Classes) -> Scenario:

@@ -22,13 +22,10 @@ from dsviz.concepts.rate_limiting.lab._cluster import (
     SETTLE,
     SPARE,
 )
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Delay, Partition, Reorder
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 SHARE, AVAILABLE = "gateways stay within their shares", "the reserve is always available"
 FAIR, TOTAL = "shares follow the traffic", "shares fit the limit"
@@ -72,7 +69,7 @@ def _within_allowance(name: str, trace: Trace) -> Verdict:
                 allowance.leases.append((began + LEASE, share))
                 if name == SHARE:
                     allowance.floor = share
-    return Verdict(name, "ok", _TEXT["ok-every-admitted-request"])
+    return Verdict(name, "ok", "Every admitted request had a token.")
 
 
 def _no_token(name: str, allowance: Allowance) -> str:
@@ -99,7 +96,7 @@ def shares_fit_the_limit(trace: Trace, since: float = 0.0) -> Verdict:
             gateway, share = step.data.dst, field(step.data, "share", Real)
             began = arrived.get((gateway, field(step.data, "asked_at", Real)))
             if share is None or began is None:
-                but = _TEXT["failed-without-numeric-share"]
+                but = "without a numeric share and the asked_at of one of its renewals"
                 return _violation(step, TOTAL, f"sent {gateway} a grant", but, "invalid grant")
             grants.append((gateway, share, began))  # it can have expired before it is sent
             grants = [one for one in grants if one[2] + LEASE > step.time + ROUNDING]
@@ -114,7 +111,7 @@ def shares_fit_the_limit(trace: Trace, since: float = 0.0) -> Verdict:
                 )
                 did = f"granted {gateway} a share of {share:g}"
                 return _violation(step, REMEMBERS if forgot else TOTAL, did, but, "over the limit")
-    return Verdict(TOTAL, "ok", _TEXT["ok-shares-never-added"])
+    return Verdict(TOTAL, "ok", "The shares never added up to more than the limit.")
 
 
 def _held(grants: list[tuple[str, float, float]]) -> dict[str, float]:
@@ -135,7 +132,7 @@ def reserve_is_available(trace: Trace) -> Verdict:
         elif step.sends("fail") and (waited := step.time - admitted[step.node]) >= STARVED:
             but = f"although it had admitted nothing for {waited:,.0f} ms"
             return _violation(step, AVAILABLE, "rejected a request", but, "reserve unused")
-    return Verdict(AVAILABLE, "ok", _TEXT["ok-every-gateway-kept"])
+    return Verdict(AVAILABLE, "ok", "Every gateway kept admitting requests.")
 
 
 def shares_follow_the_traffic(trace: Trace) -> Verdict:
@@ -152,7 +149,7 @@ def shares_follow_the_traffic(trace: Trace) -> Verdict:
                 f"about {fair * MEASURED / 1000:.0f}"
             )
             return Verdict(FAIR, "violated", said, trace.duration, tag="share unused")
-    return Verdict(FAIR, "ok", _TEXT["ok-busy-gateways-used"])
+    return Verdict(FAIR, "ok", "The busy gateways used their fair shares.")
 
 
 def _steadily_busy(trace: Trace, since: float) -> list[str]:
@@ -184,13 +181,15 @@ JUDGED = (
     shares_follow_the_traffic,
 )
 RULES = {
-    SHARE: Rule(1, _TEXT["rule-1-gateways-stay-within"]),
-    AVAILABLE: Rule(2, _TEXT["rule-2-reserve-always-available"]),
-    FAIR: Rule(3, _TEXT["rule-3-shares-follow-traffic"]),
-    TOTAL: Rule(4, _TEXT["rule-4-shares-fit-limit"]),
-    EXPIRES: Rule(5, _TEXT["rule-5-leases-end"]),
-    EMPTY: Rule(6, _TEXT["rule-6-restarts-create-no"]),
-    REMEMBERS: Rule(6, _TEXT["rule-6-grants-outlast-restart"]),
+    SHARE: Rule(
+        1, "Is the share one that was granted? Is time counted once, and the bucket capped?"
+    ),
+    AVAILABLE: Rule(2, "Is every request answered, and does the bucket keep gaining tokens?"),
+    FAIR: Rule(3, "Is the whole spare rate granted to the busy gateways, and do they use it?"),
+    TOTAL: Rule(4, "What is the most that each gateway may be using, if any grant can be lost?"),
+    EXPIRES: Rule(5, "When did the lease begin, and what happens to the bucket when it ends?"),
+    EMPTY: Rule(6, "Can a gateway that starts know how many tokens it has just spent?"),
+    REMEMBERS: Rule(6, "What does the coordinator know about the grants it sent before it failed?"),
     "no errors": Rule(7),
     "comes to rest": Rule(7),
 }

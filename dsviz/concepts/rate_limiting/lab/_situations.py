@@ -46,95 +46,64 @@ SAVES = traffic(Flow("g1", 5, 530, 80), Flow("g1", 530, 545, 1), Flow("g1", 550)
 #: The share rises between a single request and a burst.
 WAKES = traffic(Flow("g1", 301, 305), Flow("g1", 360, 365, 1), Flow("g1", 370))
 
-ALONE = Situation(_TEXT["run-only-g1-busy"], _TEXT["alone"], setting=ONE)
-BURST = Situation(_TEXT["run-burst-after-quiet"], _TEXT["burst"], setting=SAVES)
+ALONE = Situation(*_TEXT.situation("alone"), setting=ONE)
+BURST = Situation(_TEXT.name("burst"), _TEXT.hint("bucket-capacity"), setting=SAVES)
 IDLE = Situation(
-    _TEXT["run-burst-idle-gateway"],
-    _TEXT["burst"],
+    _TEXT.name("idle"),
+    _TEXT.hint("bucket-capacity"),
     setting=traffic(Flow("g1", 400, 410, 1), Flow("g1", 415)),
 )
-RISES = Situation(_TEXT["run-burst-just-after"], _TEXT["rises"], setting=WAKES)
+RISES = Situation(*_TEXT.situation("rises"), setting=WAKES)
 FALLS = Situation(
-    _TEXT["run-burst-after-share"],
-    _TEXT["falls"],
+    *_TEXT.situation("falls"),
     setting=traffic(Flow("g1", 5, 100), Flow("g1", 460, 470, 1), Flow("g1", 475)),
 )
-SECOND = Situation(_TEXT["run-g2-becomes-busy"], _TEXT["second"], setting=JOINS)
+SECOND = Situation(*_TEXT.situation("second"), setting=JOINS)
 MOVES = Situation(
-    _TEXT["run-traffic-moves-from"],
-    _TEXT["moves"],
-    setting=traffic(Flow("g1", 5, 300), Flow("g2", 305), Flow("g3", 305)),
+    *_TEXT.situation("moves"), setting=traffic(Flow("g1", 5, 300), Flow("g2", 305), Flow("g3", 305))
 )
-EVERYONE = Situation(
-    _TEXT["run-all-gateways-busy"], _TEXT["everyone"], setting=traffic(*map(Flow, GATEWAYS))
-)
+EVERYONE = Situation(*_TEXT.situation("everyone"), setting=traffic(*map(Flow, GATEWAYS)))
 #: The clocks are set just after the first start, and only forward, which harms no correct design.
 CLOCKS = tuple(
     Situation(
         f"the clock of {node} is ahead",
-        _TEXT["clock-coord-ahead"],
+        _TEXT.hint("different-clocks"),
         partial(lambda node, at: [ClockSkew(node, 5000, 0)], node),
         setting=JOINS,
     )
     for node in ("coord", "g1")
 )
 UNSEEN = Situation(
-    _TEXT["run-coordinator-never-hears"],
-    _TEXT["unseen"],
-    lambda at: [Partition("g3", "coord", 0)],
-    setting=JOINS,
+    *_TEXT.situation("unseen"), lambda at: [Partition("g3", "coord", 0)], setting=JOINS
 )
 GRANTS_LOST = Situation(
-    _TEXT["run-grants-g1-lost"],
-    _TEXT["grants-lost"],
-    lambda at: [Cut("coord", "g1", at, 300)],
-    setting=JOINS,
+    *_TEXT.situation("grants-lost"), lambda at: [Cut("coord", "g1", at, 300)], setting=JOINS
 )
 CUT_OFF = Situation(
-    _TEXT["run-g1-cut-off"],
-    _TEXT["cut-off"],
-    lambda at: [Partition("g1", "coord", at)],
-    setting=JOINS,
+    *_TEXT.situation("cut-off"), lambda at: [Partition("g1", "coord", at)], setting=JOINS
 )
 SAVED = Situation(
-    _TEXT["run-lease-ends-while"],
-    _TEXT["saved"],
-    lambda at: [Partition("g1", "coord", at)],
-    setting=SAVES,
+    *_TEXT.situation("saved"), lambda at: [Partition("g1", "coord", at)], setting=SAVES
 )
 OUTAGE = Situation(
-    _TEXT["run-coordinator-unreachable-while"],
-    _TEXT["outage"],
-    lambda at: [Partition(GATEWAYS, "coord", at, 400)],
-    setting=ONE,
+    *_TEXT.situation("outage"), lambda at: [Partition(GATEWAYS, "coord", at, 400)], setting=ONE
 )
 GAP = Situation(
-    _TEXT["run-lease-ends-between"],
-    _TEXT["gap"],
+    *_TEXT.situation("gap"),
     lambda at: [Cut("coord", "g1", 265, 225)],
     setting=traffic(Flow("g1", 5, 410, 80), Flow("g1", 510, 520, 1), Flow("g1", 525)),
 )
-PAUSED = Situation(
-    _TEXT["run-g1-pauses-longer"],
-    _TEXT["paused"],
-    lambda at: [Pause("g1", at, 300)],
-    setting=ONE,
-)
+PAUSED = Situation(*_TEXT.situation("paused"), lambda at: [Pause("g1", at, 300)], setting=ONE)
 LATE = Situation(
-    _TEXT["run-grant-arrives-late"],
-    _TEXT["late"],
+    *_TEXT.situation("late"),
     lambda at: [Delay(190, "coord", "g1", 345, 20), Cut("g1", "coord", 365, 400)],
     setting=JOINS,
 )
 TOO_LATE = Situation(
-    _TEXT["run-grants-arrive-after"],
-    _TEXT["too-late"],
-    lambda at: [Delay(250, "coord", "g1", at, 400)],
-    setting=ONE,
+    *_TEXT.situation("too-late"), lambda at: [Delay(250, "coord", "g1", at, 400)], setting=ONE
 )
 LAPSE = Situation(
-    _TEXT["run-new-grant-arrives"],
-    _TEXT["lapse"],
+    *_TEXT.situation("lapse"),
     lambda at: [
         Cut("coord", "g1", 265, 175),
         Delay(150, "coord", "g1", 445, 20),
@@ -144,22 +113,19 @@ LAPSE = Situation(
 )
 #: g1's last grant of 40 arrives after one of 10, and no grant follows it before the burst.
 REORDERED = Situation(
-    _TEXT["run-older-grant-arrives"],
-    _TEXT["reordered"],
+    *_TEXT.situation("reordered"),
     lambda at: [Delay(170, "coord", "g1", 345, 20), Cut("g1", "coord", 515, 200)],
     setting=traffic(Flow("g1", 5, 290), Flow("g1", 660, 670, 1), Flow("g1", 675)),
 )
 CRASH_LOOP = Situation(
-    _TEXT["run-g1-keeps-crashing"],
-    _TEXT["crash-loop"],
+    *_TEXT.situation("crash-loop"),
     lambda at: [
         fault for ms in (0, 70, 140) for fault in (Crash("g1", at + ms), Restart("g1", at + ms + 5))
     ],
     setting=ONE,
 )
 POWER = Situation(
-    _TEXT["run-coordinator-loses-power"],
-    _TEXT["power"],
+    *_TEXT.situation("power"),
     lambda at: [
         Partition("g1", "coord", at),
         PowerLoss("coord", at + 5),
@@ -168,14 +134,12 @@ POWER = Situation(
     setting=JOINS,
 )
 NEWEST = Situation(
-    _TEXT["run-power-fails-just"],
-    _TEXT["newest"],
+    *_TEXT.situation("newest"),
     lambda at: _first_grant_then_power_loss("g3"),
     setting=traffic(Flow("g3", 305), Flow("g2", 360)),
 )
 STALLED = Situation(
-    _TEXT["run-power-fails-during"],
-    _TEXT["stalled"],
+    *_TEXT.situation("stalled"),
     lambda at: [DiskStall("coord", 345, 30), *_first_grant_then_power_loss("g1")],
     setting=traffic(Flow("g1", 305), Flow("g2", 360)),
 )
@@ -195,4 +159,4 @@ GRADED = (
     situations(JOINS, "partitions", 2, CUT_OFF, GRANTS_LOST, SAVED, OUTAGE, *_TIMING),
     situations(JOINS, "restarts", 2, POWER, NEWEST, STALLED, CRASH_LOOP, AIMED),
 )
-HIDDEN = hidden(JOINS, "random faults", 3, *GRADED, label=_TEXT["label-random-faults-hidden"])
+HIDDEN = hidden(JOINS, "random faults", 3, *GRADED, label="random faults (hidden)")

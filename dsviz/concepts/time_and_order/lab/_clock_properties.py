@@ -5,11 +5,9 @@ from __future__ import annotations
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.time_and_order.lab._cluster import SERVERS
 from dsviz.concepts.time_and_order.lab._requests import Request, requests, successful
-from dsviz.content._wording import feedback_text
 from dsviz.sim.faults import ClockSkew
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 MAX_OFFSET, RESTART_JUMP, MAX_COUNTER, MAX_SYNCS = 500, 200, 10, 10  # as the notebook gives them
 HANDLER_MS = 10  # a handler that waits for its disk does not see a jump until it has finished
 ROUNDING = 1  # ms: a server may round its wall clock either way
@@ -54,7 +52,7 @@ def timestamps_are_pairs(trace: Trace) -> Verdict:
         for found in (request.timestamp, *(timestamp for timestamp, _, _ in request.feed)):
             if not isinstance(found, tuple) or [type(part) for part in found] != [int, int]:
                 return request.violates(PAIRS, f"with {found!r}, which is not a pair of integers")
-    return Verdict(PAIRS, "ok", _TEXT["ok-every-timestamp-pair"])
+    return Verdict(PAIRS, "ok", "Every timestamp is a pair of integers.")
 
 
 def timestamps_rise(trace: Trace) -> Verdict:
@@ -72,7 +70,7 @@ def timestamps_rise(trace: Trace) -> Verdict:
                 return request.violates(RESTARTED, f"{but}, before it restarted")
             return request.violates(RISING, but)
         used[request.server, request.timestamp] = request
-    return Verdict(RISING, "ok", _TEXT["ok-each-server-timestamps"])
+    return Verdict(RISING, "ok", "Each server's timestamps rise.")
 
 
 def timestamps_respect_causality(trace: Trace) -> Verdict:
@@ -84,7 +82,7 @@ def timestamps_respect_causality(trace: Trace) -> Verdict:
             if request.timestamp <= timestamp:
                 but = f"with {request.timestamp}, which is not higher than {cause}, {timestamp}"
                 return request.violates(CAUSAL, but)
-    return Verdict(CAUSAL, "ok", _TEXT["ok-every-timestamp-higher"])
+    return Verdict(CAUSAL, "ok", "Every timestamp is higher than those of its causes.")
 
 
 def timestamps_follow_wall_clocks(trace: Trace) -> Verdict:
@@ -111,7 +109,7 @@ def timestamps_follow_wall_clocks(trace: Trace) -> Verdict:
         if request.timestamp[0] > highest + ROUNDING:
             name = JUMPS if restarts else NEAR
             return request.violates(name, f"{said} the time should be at most {highest:,.0f}")
-    return Verdict(NEAR, "ok", _TEXT["ok-timestamps-stay-close"])
+    return Verdict(NEAR, "ok", "The timestamps stay close to the wall clocks.")
 
 
 def counter_starts_again(trace: Trace) -> Verdict:
@@ -123,7 +121,7 @@ def counter_starts_again(trace: Trace) -> Verdict:
             but = f"with {request.timestamp}: the time has moved on, but the counter is still high"
             return request.violates(RESET, but)
         highest = max(highest, time)
-    return Verdict(RESET, "ok", _TEXT["ok-counter-starts-again"])
+    return Verdict(RESET, "ok", "The counter starts again when the time moves on.")
 
 
 def offset_is_limited(trace: Trace) -> Verdict:
@@ -137,7 +135,7 @@ def offset_is_limited(trace: Trace) -> Verdict:
             return request.violates(GUARDED, f"with “ok”, although {lead}")
         if request.last.sends("fail") and max(leads) < MAX_OFFSET - ROUNDING:
             return request.violates(GUARDED, f"with “fail”, although {lead}")
-    return Verdict(GUARDED, "ok", _TEXT["ok-only-timestamps-beyond"])
+    return Verdict(GUARDED, "ok", "Only timestamps beyond the maximum offset were rejected.")
 
 
 def reads_rarely_sync(trace: Trace) -> Verdict:
@@ -147,4 +145,4 @@ def reads_rarely_sync(trace: Trace) -> Verdict:
         if len(syncs) > MAX_SYNCS:
             said = f"server {server} synced {len(syncs)} times while it served only reads"
             return Verdict(FEW_SYNCS, "violated", said, syncs[MAX_SYNCS].time)
-    return Verdict(FEW_SYNCS, "ok", _TEXT["ok-most-reads-needed"])
+    return Verdict(FEW_SYNCS, "ok", "Most reads needed no sync.")

@@ -6,21 +6,20 @@ from dataclasses import replace
 
 from dsviz.concepts.time_and_order.lab._cluster import Script, busy_chat, reads
 from dsviz.concepts.time_and_order.lab._scripts import FAST, QUESTION, REPLY
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives
 from dsviz.sim.faults import Loss
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _lost_question(classes: Classes) -> Scenario:
     made = Script((QUESTION,), (*reads("b", 25), REPLY))(classes, 1, 0)
     faults = (FAST, Loss(1.0, "a", "c", 0, 30))
-    return replace(made, name=_TEXT["run-finished-chat"], duration=130, faults=faults)
+    return replace(made, name="The finished chat", duration=130, faults=faults)
 
 
 def _calm(classes: Classes) -> Scenario:

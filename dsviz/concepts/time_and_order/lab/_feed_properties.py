@@ -5,10 +5,8 @@ from __future__ import annotations
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.time_and_order.lab._cluster import SETTLED
 from dsviz.concepts.time_and_order.lab._requests import Request, requests, successful
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 DEADLINE = 50.0  # ms from the arrival of a request to its response
 
 ONCE = "each post is shown once, unchanged"
@@ -44,7 +42,7 @@ def posts_are_shown_once(trace: Trace) -> Verdict:
                 but = f"with “{text}” as {timestamp} from {server}, but it was"
                 said = f"{but} acknowledged by {write.server} as {write.timestamp}"
                 return read.violates(ONCE, said)
-    return Verdict(ONCE, "ok", _TEXT["ok-every-post-shown"])
+    return Verdict(ONCE, "ok", "Every post is shown once, with its own timestamp.")
 
 
 def delivery_is_causal(trace: Trace) -> Verdict:
@@ -57,7 +55,7 @@ def delivery_is_causal(trace: Trace) -> Verdict:
             for missing in (one for one in needed if one not in texts):
                 but = f"with “{text}” but without “{missing}”, which server {server} had before it"
                 return read.violates(DELIVERY, but)
-    return Verdict(DELIVERY, "ok", _TEXT["ok-no-post-shown"])
+    return Verdict(DELIVERY, "ok", "No post was shown without the posts that it depends on.")
 
 
 def feeds_keep_posts(trace: Trace) -> Verdict:
@@ -67,7 +65,7 @@ def feeds_keep_posts(trace: Trace) -> Verdict:
         for missing in (one for one in _known_before(read) if one not in texts):
             but = f"without “{missing}”, which it had already shown or acknowledged"
             return read.violates(KEPT, but)
-    return Verdict(KEPT, "ok", _TEXT["ok-no-feed-lost"])
+    return Verdict(KEPT, "ok", "No feed lost a post.")
 
 
 def posts_spread(trace: Trace) -> Verdict:
@@ -81,7 +79,7 @@ def posts_spread(trace: Trace) -> Verdict:
             for missing in (text for text in source.texts if text not in texts):
                 since = f"server {source.server} has had since {source.last.time:,.0f} ms"
                 return read.violates(SPREADS, f"without “{missing}”, which {since}")
-    return Verdict(SPREADS, "ok", _TEXT["ok-every-post-reached"])
+    return Verdict(SPREADS, "ok", "Every post reached every feed in time.")
 
 
 def requests_are_answered(trace: Trace) -> Verdict:
@@ -95,4 +93,4 @@ def requests_are_answered(trace: Trace) -> Verdict:
         if late and not stopped and due <= trace.duration:
             but = f"but did not respond within {DEADLINE:.0f} ms"
             return request.arrival.violates(ANSWERS, "received a request", but)
-    return Verdict(ANSWERS, "ok", _TEXT["ok-every-request-answered"])
+    return Verdict(ANSWERS, "ok", "Every request was answered in time.")

@@ -4,11 +4,8 @@ from __future__ import annotations
 
 from dsviz.concepts.time_and_order.lab import _clock_properties as clock
 from dsviz.concepts.time_and_order.lab import _feed_properties as feed
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.properties import no_errors
-
-_TEXT = feedback_text(__file__)
 
 # Each group adds to the one before it, as the steps do.
 CLOCKS = (
@@ -31,23 +28,22 @@ PROMISES = (
 )
 
 RULES = {
-    clock.PAIRS: Rule(1, _TEXT["rule-1-timestamp-pair"]),
-    clock.RISING: Rule(1, _TEXT["rule-1-timestamps-rise"]),
-    clock.NEAR: Rule(1, _TEXT["rule-1-timestamps-follow-wall"]),
-    clock.RESET: Rule(1, _TEXT["rule-1-counter-starts-again"]),
-    clock.CAUSAL: Rule(2, _TEXT["rule-2-timestamps-respect-causality"]),
-    clock.GUARDED: Rule(3, _TEXT["rule-3-maximum-offset"]),
-    clock.RESTARTED: Rule(4, _TEXT["rule-4-restart-does-not"]),
-    clock.JUMPS: Rule(4, _TEXT["rule-4-restart-adds-little"]),
-    feed.ANSWERS: Rule(4, _TEXT["rule-4-every-request-answered"]),
-    clock.FEW_SYNCS: Rule(5, _TEXT["rule-5-reads-rarely-sync"], cost=True),
-    feed.ONCE: Rule(6, _TEXT["rule-6-each-post-shown"]),
+    clock.PAIRS: Rule(1, "Do you return a tuple, and is the wall clock rounded to an integer?"),
+    clock.RISING: Rule(1, "Can a wall clock or a message that is behind set your clock back?"),
+    clock.NEAR: Rule(1, "Where does the time come from? Events should only raise the counter."),
+    clock.RESET: Rule(1, "What happens to the counter when the wall clock moves the time on?"),
+    clock.CAUSAL: Rule(2, "Does the clock move past both parts of every timestamp it receives?"),
+    clock.GUARDED: Rule(3, "Compare with the wall clock, and reject only what is too far ahead."),
+    clock.RESTARTED: Rule(4, "Was the bound on disk above that timestamp, and was it restored?"),
+    clock.JUMPS: Rule(4, "A restart continues from the bound. How far ahead do you set it?"),
+    feed.ANSWERS: Rule(4, "A server has to respond without waiting for its clock or its peers."),
+    clock.FEW_SYNCS: Rule(5, "Save a bound that lasts for many timestamps.", cost=True),
+    feed.ONCE: Rule(6, "A post can arrive twice, and keeps its timestamp wherever it goes."),
     feed.SPREADS: Rule(
-        6,
-        _TEXT["rule-6-every-post-reaches"],
+        6, "Is the post resent? If it arrived, does its vector let the receiver deliver it?"
     ),
-    feed.DELIVERY: Rule(7, _TEXT["rule-7-causal-delivery"]),
-    feed.KEPT: Rule(8, _TEXT["rule-8-feed-never-loses"]),
+    feed.DELIVERY: Rule(7, "Does the post's vector name all its causes, and do you wait for each?"),
+    feed.KEPT: Rule(8, "Is every delivered post synced to disk, and loaded after a restart?"),
     "no errors": Rule(9),
     "comes to rest": Rule(9),
 }

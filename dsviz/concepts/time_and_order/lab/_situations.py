@@ -16,18 +16,14 @@ RUNS = Setting(busy_chat, PROMISES, ("Server",), begin=100.0)
 READ_ONLY = Setting(busy_chat, (*CLOCKS, reads_rarely_sync), ("Server",))
 
 SKEWED = Situation(
-    _TEXT["run-busy-chat-skewed"],
-    _TEXT["skewed"],
+    *_TEXT.situation("skewed"),
     lambda at: [scripts.FAST, ClockSkew("b", 120), ClockSkew("a", -100, at)],
 )
 PARTITION = Situation(
-    _TEXT["run-long-partition"],
-    _TEXT["partition"],
-    lambda at: [Partition("c", ("a", "b"), at - 60, 280)],
+    *_TEXT.situation("partition"), lambda at: [Partition("c", ("a", "b"), at - 60, 280)]
 )
 BLACKOUT = Situation(
-    _TEXT["run-all-servers-lose"],
-    _TEXT["blackout"],
+    *_TEXT.situation("blackout"),
     lambda at: [
         scripts.FAST,
         *(fault for server in SERVERS for fault in scripts.reboot(server, at)),

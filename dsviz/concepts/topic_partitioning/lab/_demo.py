@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.concepts.topic_partitioning.lab._cluster import cluster
 from dsviz.concepts.topic_partitioning.lab._steps import MOVES, few_records
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import (
     Benchmark,
     Demo,
@@ -16,13 +16,12 @@ from dsviz.narration import arrives, in_flight
 from dsviz.sim.faults import Pause
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _one_key(classes: Classes) -> Scenario:
     made = few_records(MOVES, classes, 1, 255)
-    return replace(made, name=_TEXT["run-finished-topic"], faults=(Pause("t0", 215, 50),))
+    return replace(made, name="The finished topic", faults=(Pause("t0", 215, 50),))
 
 
 def _six_keys(classes: Classes) -> Scenario:

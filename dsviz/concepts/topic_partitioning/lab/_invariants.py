@@ -10,10 +10,8 @@ from typing import Any
 
 from dsviz.check.timeline import timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 LOGS = {1: 3, 2: 4, 3: 5}  # the number of partitions in each version
 MARKED = "barriers separate the versions"
 WAITS = "a record waits for its barriers"
@@ -41,7 +39,7 @@ def marks_before_new_records(trace: Trace) -> Verdict:
         if total != len(marked[version]):
             did = f"sent a barrier for version {version} with total={total}"
             return step.violates(MARKED, did, f"but {len(marked[version])} partitions got one")
-    return Verdict(MARKED, "ok", _TEXT["ok-every-new-version"])
+    return Verdict(MARKED, "ok", "Every new version began with its barriers.")
 
 
 def waits_for_barriers(trace: Trace) -> Verdict:
@@ -64,4 +62,4 @@ def waits_for_barriers(trace: Trace) -> Verdict:
                     f"before it had read the barrier for version {version} in {', '.join(missing)}"
                 )
                 return step.violates(WAITS, f"processed record {seq} of {key}", but)
-    return Verdict(WAITS, "ok", _TEXT["ok-every-record-waited"])
+    return Verdict(WAITS, "ok", "Every record waited for its barriers.")

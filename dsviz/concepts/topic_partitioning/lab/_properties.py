@@ -10,14 +10,11 @@ from dsviz.concepts.topic_partitioning.lab import _invariants as invariants
 from dsviz.concepts.topic_partitioning.lab._cluster import HOT, SALTED, WITHIN, sub_key
 from dsviz.concepts.topic_partitioning.lab._invariants import LOGS
 from dsviz.concepts.topic_partitioning.partitioners import java, murmur2
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 
 def in_its_log(trace: Trace) -> Verdict:
@@ -53,7 +50,7 @@ def in_its_log(trace: Trace) -> Verdict:
     return Verdict(
         name,
         "ok",
-        _TEXT["ok-every-record-went"],
+        "Every record went to the same partition as in Kafka's Java client.",
         label=label,
     )
 
@@ -61,7 +58,7 @@ def in_its_log(trace: Trace) -> Verdict:
 def keys_in_order(trace: Trace) -> Verdict:
     """Check that no record is first processed after a later record with the same key."""
     name, ops = "each key in order", _writes(trace)
-    label = _TEXT["label-per-key-order"]
+    label = "per-key order is preserved"
     newest: dict[str, int] = {}
     seen: dict[tuple[str, int], int] = {}  # each record's position in the order of processing
     for position, row in enumerate(trace.select("deliver", kind="apply"), 1):
@@ -74,20 +71,22 @@ def keys_in_order(trace: Trace) -> Verdict:
             return replace(verdict, entries=(("db", seen[key, last]), ("db", position)))
         newest[hashed] = max(seq, last)
         seen[key, seq] = position
-    return Verdict(name, "ok", _TEXT["ok-each-key-records"], label=label)
+    return Verdict(
+        name, "ok", "Each key's records were processed in the order they were sent.", label=label
+    )
 
 
 def goes_on(trace: Trace) -> Verdict:
     """Check that each record is processed within `WITHIN` ms of its send or the last fault."""
     name, since = "goes on", last_fault(trace)
-    label = _TEXT["label-records-processed-time"]
+    label = "records are processed on time"
     for (key, seq), op in _writes(trace).items():
         due = max(op.call_ms or 0.0, since) + WITHIN
         done = op.status == "ok" and (op.return_ms or 0.0) <= due
         if due <= trace.duration and not done:
             said = f"record {seq} of {key} was sent at {op.call_ms:,.0f} ms but was not processed"
             return broken(name, trace, f"{said} by {due:,.0f} ms", op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-record-processed"], label=label)
+    return Verdict(name, "ok", "Every record was processed before its deadline.", label=label)
 
 
 def _writes(trace: Trace) -> dict[tuple[str, int], Operation]:
@@ -104,11 +103,11 @@ PROMISES = (
 )
 RULES = {
     "in its log": Rule(1),
-    SALTED: Rule(2, _TEXT["rule-2-hot-key-salted"]),
+    SALTED: Rule(2, "Which text do you hash for this record of the hot key?"),
     "each key in order": Rule(3),
     "goes on": Rule(4),
     "no errors": Rule(5),
     "comes to rest": Rule(5),
-    invariants.MARKED: Rule(6, _TEXT["rule-6-barriers-separate-versions"]),
+    invariants.MARKED: Rule(6, "Which partitions was the producer using before this version?"),
     invariants.WAITS: Rule(7),
 }

@@ -19,56 +19,28 @@ SMALL = Setting(
     partial(cluster, grows=False), PROMISES, ("Producer", "Consumer"), {"Consumer": Takes}
 )
 
-CALM = Situation(
-    _TEXT["run-no-faults"],
-    _TEXT["calm"],
-)
-ODD_KEYS = Situation(
-    _TEXT["run-keys-other-lengths"],
-    _TEXT["odd-keys"],
-    setting=replace(SMALL, cluster=odd_keys),
-)
+CALM = Situation(*_TEXT.situation("calm"))
+ODD_KEYS = Situation(*_TEXT.situation("odd-keys"), setting=replace(SMALL, cluster=odd_keys))
 STANDS_STILL = (
+    Situation(*_TEXT.situation("growth-with-t0-paused"), lambda at: [Pause("t0", at, 160)]),
+    Situation(*_TEXT.situation("growth-with-t2-paused"), lambda at: [Pause("t2", at, 160)]),
     Situation(
-        _TEXT["run-partition-t0-pauses"],
-        _TEXT["partition-t0-pauses-while-topic"],
-        lambda at: [Pause("t0", at, 160)],
-    ),
-    Situation(
-        _TEXT["run-partition-t2-pauses"],
-        _TEXT["partition-t2-pauses-while-topic"],
-        lambda at: [Pause("t2", at, 160)],
-    ),
-    Situation(
-        _TEXT["run-all-old-partitions"],
-        _TEXT["all-old-partitions-pause-while"],
+        *_TEXT.situation("five-with-all-paused"),
         lambda at: [Pause(log, at + 95, 190) for log in ("t0", "t1", "t2", "t3")],
     ),
-    Situation(
-        _TEXT["run-partition-t0-pauses-while"],
-        _TEXT["partition-t0-pauses-while-topic-2"],
-        lambda at: [Pause("t0", at + 95, 190)],
-    ),
-    Situation(
-        _TEXT["run-partition-t2-pauses-while"],
-        _TEXT["partition-t2-pauses-while-topic-2"],
-        lambda at: [Pause("t2", at, 260)],
-    ),
+    Situation(*_TEXT.situation("five-with-t0-paused"), lambda at: [Pause("t0", at + 95, 190)]),
+    Situation(*_TEXT.situation("two-growths-with-t2-paused"), lambda at: [Pause("t2", at, 260)]),
 )
 HEARS = (
     Situation(
-        _TEXT["run-metadata-update-delayed"],
-        _TEXT["metadata-update-delayed"],
-        lambda at: [Delay(120, "ctl", "p", 228, 10)],
+        *_TEXT.situation("metadata-update-delayed"), lambda at: [Delay(120, "ctl", "p", 228, 10)]
     ),
     Situation(
-        _TEXT["run-producer-misses-metadata"],
-        _TEXT["producer-misses-metadata-version"],
+        *_TEXT.situation("producer-misses-metadata-version"),
         lambda at: [Cut("ctl", "p", at, 329 - at), Pause("t0", at + 100, 160)],
     ),
     Situation(
-        _TEXT["run-producer-messages-duplicated"],
-        _TEXT["producer-messages-duplicated"],
+        *_TEXT.situation("producer-messages-duplicated"),
         lambda at: [Duplicate(1.0, "p", "t0", at, 250), Pause("t2", at, 160)],
     ),
 )
@@ -80,19 +52,16 @@ def _restarts(at: float, after: float) -> list[Fault]:
 
 FORGETS = (
     Situation(
-        _TEXT["run-consumer-down-while"],
-        _TEXT["consumer-down-while-topic-grows"],
+        *_TEXT.situation("consumer-down-while-topic-grows"),
         lambda at: [Crash("c", at), Restart("c", at + 120)],
     ),
     Situation(
-        _TEXT["run-consumer-crashes-between"],
-        _TEXT["consumer-crashes-between-two-barriers"],
+        *_TEXT.situation("crash-between-barriers"),
         lambda at, after: [Pause("t2", at, 180), *_restarts(at, after)],
         after=(100, 190),
     ),
     Situation(
-        _TEXT["run-consumer-crashes-between-two"],
-        _TEXT["consumer-crashes-between-two-copies"],
+        *_TEXT.situation("crash-between-barrier-copies"),
         lambda at, crash: [
             Duplicate(1.0, "p", "t0", 231, 2),
             Pause("t2", at, 180),
@@ -131,17 +100,11 @@ ORDER = situations(
     CALM,
     ODD_KEYS,
     *STANDS_STILL,
-    label=_TEXT["label-order-while-topic"],
+    label="order while the topic grows",
 )
-NEWS = situations(
-    RUNS, "whatever it hears", 1, *HEARS, label=_TEXT["label-late-duplicate-messages"]
-)
+NEWS = situations(RUNS, "whatever it hears", 1, *HEARS, label="late and duplicate messages")
 AGAIN = situations(RUNS, "after a restart", 2, *FORGETS, AIMED)
 GRADED = (ORDER, NEWS, AGAIN)
 HIDDEN = hidden(
-    RUNS,
-    "mishaps of all kinds, hidden seeds",
-    3,
-    *GRADED,
-    label=_TEXT["label-random-faults-hidden"],
+    RUNS, "mishaps of all kinds, hidden seeds", 3, *GRADED, label="random faults (hidden)"
 )

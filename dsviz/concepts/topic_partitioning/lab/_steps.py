@@ -74,7 +74,7 @@ def follows_crc32(trace: Trace) -> Verdict:
         if event.node != right:
             said = f"{key} went to {event.node} instead of {right} (its hash is {digest:#010x})"
             return Verdict(name, "violated", said, event.time, (event.seq,), label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-record-went-partition"], label=label)
+    return Verdict(name, "ok", "Every record went to the partition of its hash.", label=label)
 
 
 def resizes_once(trace: Trace) -> Verdict:
@@ -87,7 +87,7 @@ def resizes_once(trace: Trace) -> Verdict:
                 did = f"sent {barrier[0]} a second barrier for version {barrier[1]}"
                 return one.violates(invariants.MARKED, did, "although it already had that version")
             sent.add(barrier)
-    return Verdict(invariants.MARKED, "ok", _TEXT["ok-each-barrier-sent"])
+    return Verdict(invariants.MARKED, "ok", "Each barrier was sent once.")
 
 
 def _few(records: Sequence[tuple[str, float]], *properties: Property, wait: float = 30) -> Setting:
@@ -110,12 +110,11 @@ MOVES_TWICE = [(MOVING_KEY, at) for at in (220.0, 300.0, 340.0, 356.0)]
 ONE_RESIZE = _few(MOVES, in_its_log, keys_in_order)
 PRODUCING = replace(RUNS, promises=(no_errors, in_its_log))
 
-BY_HASH = Situation(_TEXT["run-no-faults"], _TEXT["by-hash"])
-LIKE_JAVA = Situation(_TEXT["run-no-faults"], _TEXT["like-java"])
-SALTS = Situation(_TEXT["run-no-faults"], _TEXT["salts"])
+BY_HASH = Situation(*_TEXT.situation("by-hash"))
+LIKE_JAVA = Situation(*_TEXT.situation("like-java"))
+SALTS = Situation(*_TEXT.situation("salts"))
 SIMILAR_KEY = Situation(
-    _TEXT["run-key-part-hot"],
-    _TEXT["similar-key"],
+    *_TEXT.situation("similar-key"),
     setting=_few([(HOT[:3], at) for at in (5.0, 13.0, 21.0)], in_its_log),
 )
 OLD_PARTITION_PAUSES = replace(STANDS_STILL[0], faults=lambda at: [Pause("t0", 215, 50)])

@@ -5,14 +5,13 @@ from __future__ import annotations
 from dataclasses import replace
 
 from dsviz.concepts.transactions.lab._cluster import ROOMS, Script, busy
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, fault
 from dsviz.sim.faults import PowerLoss, Restart
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 BOOKINGS = Script(
@@ -24,9 +23,7 @@ BOOKINGS = Script(
 
 def _two_bookings(classes: Classes) -> Scenario:
     faults = (PowerLoss("db", 78), Restart("db", 84))
-    return replace(
-        BOOKINGS(classes, 1, 0), name=_TEXT["run-finished-store"], duration=110, faults=faults
-    )
+    return replace(BOOKINGS(classes, 1, 0), name="The finished store", duration=110, faults=faults)
 
 
 def _random_transactions(classes: Classes) -> Scenario:

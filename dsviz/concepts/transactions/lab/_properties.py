@@ -17,12 +17,9 @@ from dsviz.concepts.transactions.lab._history import (
     sent,
 )
 from dsviz.concepts.transactions.lab._reads import SAME_ANSWER
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 DEADLINE = 50.0  # ms from the arrival of a statement to its reply
 SERIALIZABLE, NO_WAITING = "serializable", "no statement waits"
@@ -39,7 +36,7 @@ def nobody_waits(trace: Trace) -> Verdict:
             said = f"the {event.data.kind} of {event.data.txn} arrived at {event.time:,.0f} ms, "
             said += f"and had no reply {DEADLINE:.0f} ms later"
             return Verdict(NO_WAITING, "violated", said, due, (event.seq,))
-    return Verdict(NO_WAITING, "ok", _TEXT["ok-every-statement-answered"])
+    return Verdict(NO_WAITING, "ok", "Every statement was answered in time.")
 
 
 def answers_agree(trace: Trace) -> Verdict:
@@ -51,7 +48,7 @@ def answers_agree(trace: Trace) -> Verdict:
             told = " and with ".join(f"{e.data.kind} at {sent(e):,.0f} ms" for e in both)
             said = f"the commit of {txn.name} was answered with {told}"
             return Verdict(SAME_ANSWER, "violated", said, sent(both[1]), tuple(e.seq for e in both))
-    return Verdict(SAME_ANSWER, "ok", _TEXT["ok-every-repeated-commit"])
+    return Verdict(SAME_ANSWER, "ok", "Every repeated commit got the same answer.")
 
 
 def _as_transaction(txn: Attempt, commits: list[Attempt]) -> Transaction:
@@ -100,7 +97,7 @@ def aborts_have_a_reason(trace: Trace) -> Verdict:
         if not any(_conflicts(txn, other, sent(fail)) for other in history):
             said += "nothing that it read or wrote had been changed by a commit since it began"
             return Verdict(CONFLICT, "violated", said, sent(fail), (fail.seq,))
-    return Verdict(CONFLICT, "ok", _TEXT["ok-every-abort-followed"])
+    return Verdict(CONFLICT, "ok", "Every abort followed a conflict or a restart.")
 
 
 PROPERTIES = (
@@ -112,15 +109,23 @@ PROPERTIES = (
     aborts_have_a_reason,
 )
 RULES = {
-    reads.COMMITTED: Rule(1, _TEXT["rule-1-reads-return-committed"]),
-    NO_WAITING: Rule(2, _TEXT["rule-2-no-statement-waits"]),
-    reads.SNAPSHOT: Rule(3, _TEXT["rule-3-one-snapshot"]),
-    reads.OWN: Rule(3, _TEXT["rule-3-reads-include-own"]),
-    SERIALIZABLE: Rule(4, _TEXT["rule-4-serializable"]),
-    CONFLICT: Rule(5, _TEXT["rule-5-aborts-need-conflict"]),
-    READ_ONLY: Rule(5, _TEXT["rule-5-read-only-transactions"]),
-    reads.DURABLE: Rule(6, _TEXT["rule-6-commits-durable-atomic"]),
-    SAME_ANSWER: Rule(7, _TEXT["rule-7-repeated-commit-gets"]),
+    reads.COMMITTED: Rule(1, "When does a write become a version, and which keys match a read?"),
+    NO_WAITING: Rule(2, "Does every path end in a reply, whatever other transactions are open?"),
+    reads.SNAPSHOT: Rule(
+        3, "Does each commit get one new number, and which numbers may this transaction see?"
+    ),
+    reads.OWN: Rule(3, "Do the transaction's own updates and inserts replace the snapshot's rows?"),
+    SERIALIZABLE: Rule(
+        4, "Would each read of the last transaction to commit still return the same rows?"
+    ),
+    CONFLICT: Rule(5, "Is the version that caused the abort committed, new, and in a range read?"),
+    READ_ONLY: Rule(5, "Where in the serial order does a transaction that only reads belong?"),
+    reads.DURABLE: Rule(
+        6, "Is the whole commit on the disk, in one piece, before anything depends on it?"
+    ),
+    SAME_ANSWER: Rule(
+        7, "Does the store know exactly which transactions have committed, also after a restart?"
+    ),
     "no errors": Rule(8),
     "comes to rest": Rule(8),
 }

@@ -17,10 +17,8 @@ from dsviz.concepts.transactions.lab._history import (
     sent,
     within,
 )
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 COMMITTED, SNAPSHOT = "reads return committed rows", "one snapshot"
 OWN, DURABLE = "reads include own writes", "commits are durable and atomic"
 SAME_ANSWER = "a repeated commit gets the same answer"
@@ -35,7 +33,7 @@ def reads_are_right(trace: Trace) -> Verdict:
         *(found for txn in history for found in _impossible(trace, txn, history, rows)),
         *(found for txn in history for found in _no_snapshot(trace, txn, commits, tables)),
     ]
-    fine = Verdict(SNAPSHOT, "ok", _TEXT["ok-each-transaction-read"])
+    fine = Verdict(SNAPSHOT, "ok", "Each transaction read one snapshot, and its own writes.")
     return min(wrong, key=lambda verdict: verdict.at or 0.0, default=fine)
 
 
@@ -69,11 +67,11 @@ def _impossible(
             writer = next((other for other in history if other.wrote(key, value)), None)
             broken = COMMITTED
             if not str(key).startswith(read.prefix):
-                why = _TEXT["failed-which-outside-range"]
+                why = "which is outside that range"
             elif key in read.own or (key in first and first[key] == value):
                 continue
             elif writer is None:
-                why = _TEXT["failed-which-no-transaction"]
+                why = "which no transaction committed"
             elif writer.asked > read.at:
                 why = f"which {writer.name} had not committed"
             elif fail := writer.first("fail"):

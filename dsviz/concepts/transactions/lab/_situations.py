@@ -33,75 +33,75 @@ def scripted(name: str, table: str, *statements: str, repeats: bool = True) -> S
 
 TRANSFER = "ann write checking 20; ann write savings 80; ann commit"
 
-COMMIT = scripted(_TEXT["run-transfer"], BANK, TRANSFER)
+COMMIT = scripted(_TEXT.name("commit"), BANK, TRANSFER)
 ABANDONED = scripted(
-    _TEXT["run-client-abandons-transaction"], BANK,
+    _TEXT.name("abandoned"), BANK,
     "ann read savings; ann write checking 1; ann write loan 2",
     "bob read checking; bob write checking 3; bob write savings 4; bob write loan 5; bob commit",
-    "bob write loan 6; bob write loan 0; bob commit",
+    "bob write loan 6; bob write loan 0; bob commit"
 )  # fmt: skip
 READ_SKEW = scripted(
-    _TEXT["run-transfer-commits-between"], BANK,
-    "bob read checking", TRANSFER, "bob read savings; bob commit",
+    _TEXT.name("read-skew"), BANK,
+    "bob read checking", TRANSFER, "bob read savings; bob commit"
 )  # fmt: skip
 OLD_SNAPSHOT = scripted(
-    _TEXT["run-rows-updated-inserted"], ROOMS,
+    _TEXT.name("old-snapshot"), ROOMS,
     "ann write room2/eve 10:00; ann write old_room2/ann 8:00; ann commit; bob read room2/",
     "ann write room2/eve 11:00; ann write room2/ann 12:00; ann commit",
     *(f"ann write room2/eve {hour}:00; ann commit" for hour in range(13, 18)),
-    "eve read room2/; bob read room2/; bob commit; eve commit",
+    "eve read room2/; bob read room2/; bob commit; eve commit"
 )  # fmt: skip
 OWN_WRITE = scripted(
-    _TEXT["run-transaction-reads-row"], BANK,
-    "ann write checking 20; ann read checking; ann commit",
+    _TEXT.name("own-write"), BANK,
+    "ann write checking 20; ann read checking; ann commit"
 )  # fmt: skip
 OWN_RANGE = scripted(
-    _TEXT["run-transaction-reads-range"], ROOMS,
+    _TEXT.name("own-range"), ROOMS,
     "ann read room2/; ann write room2/ann 10:00; ann write room1/ann 11:00; ann read room2/",
-    "bob read room; ann write room2/eve 8:00; ann write room2/ann 0; ann read room2/; ann commit",
+    "bob read room; ann write room2/eve 8:00; ann write room2/ann 0; ann read room2/; ann commit"
 )  # fmt: skip
 WRITE_SKEW = scripted(
-    _TEXT["run-both-engineers-go"], ON_CALL,
+    _TEXT.name("write-skew"), ON_CALL,
     "ann read on_call/; bob read on_call/; ann write on_call/ann no; bob write on_call/bob no",
-    "ann commit; bob commit",
+    "ann commit; bob commit"
 )  # fmt: skip
 LOST_UPDATE = scripted(
-    _TEXT["run-two-withdrawals-from"], BANK,
+    _TEXT.name("lost-update"), BANK,
     "ann read checking; bob read checking; bob read savings; bob write checking 40",
-    "ann write checking 20; ann commit; eve write loan 1; eve commit; bob commit",
+    "ann write checking 20; ann commit; eve write loan 1; eve commit; bob commit"
 )  # fmt: skip
 LATE_READ = scripted(
-    _TEXT["run-transaction-reads-row-already"], BANK,
+    _TEXT.name("late-read"), BANK,
     "bob read savings; ann read savings; ann write checking 20; ann commit",
-    "bob read checking; bob write savings 10; bob commit",
+    "bob read checking; bob write savings 10; bob commit"
 )  # fmt: skip
 NO_CONFLICT = scripted(
-    _TEXT["run-transactions-use-different"], BANK,
+    _TEXT.name("no-conflict"), BANK,
     "ann read checking; bob read savings; ann read loan; bob read loan; ann write checking 20",
     "bob write savings 10; ann commit; bob commit; bob read savings; bob write savings 5",
-    "bob commit",
+    "bob commit"
 )  # fmt: skip
 AFTER_ABORT = scripted(
-    _TEXT["run-only-other-writer"], BANK,
+    _TEXT.name("after-abort"), BANK,
     "bob read checking; eve read savings; ann write checking 20; ann commit",
-    "bob write checking 30; bob write savings 1; bob commit; eve write savings 2; eve commit",
+    "bob write checking 30; bob write savings 1; bob commit; eve write savings 2; eve commit"
 )  # fmt: skip
 PHANTOM = scripted(
-    _TEXT["run-two-bookings-empty"], ROOMS,
+    _TEXT.name("phantom"), ROOMS,
     "ann read room1/; bob read room1/; ann write room1/ann 9:00; bob write room1/bob 9:00",
-    "ann commit; bob commit",
+    "ann commit; bob commit"
 )  # fmt: skip
 PHANTOM_AMONG_ROWS = scripted(
-    _TEXT["run-two-inserts-into"], ROOMS,
+    _TEXT.name("phantom-among-rows"), ROOMS,
     "bob read room1/; bob read room2/; bob read room3/; ann read room2/",
-    "ann write room2/ann 10:00; bob write room2/bob 10:00; ann commit; bob commit",
+    "ann write room2/ann 10:00; bob write room2/bob 10:00; ann commit; bob commit"
 )  # fmt: skip
 OTHER_RANGE = scripted(
-    _TEXT["run-bookings-different-rooms"], ROOMS,
+    _TEXT.name("other-range"), ROOMS,
     "ann read room1/; bob read room2/; ann write room1/ann 9:00; ann write old_room2/ann 8:00",
-    "ann write room 3; bob write room2/bob 10:00; ann commit; bob commit",
+    "ann write room 3; bob write room2/bob 10:00; ann commit; bob commit"
 )  # fmt: skip
-REPORT = replace(READ_SKEW, name=_TEXT["run-report-overlaps-transfer"])
+REPORT = replace(READ_SKEW, name=_TEXT.name("report"))
 # Fekete, O'Neil and O'Neil, 2004: the two writers are serializable until eve reads between them.
 READER_IN_A_CYCLE = tuple(
     scripted(
@@ -128,16 +128,16 @@ def _with(situation: Situation, faults: Callable[..., list[Fault]], *after: floa
 
 
 POWER_FAILS = _with(
-    scripted(_TEXT["run-power-fails-after"], BANK, TRANSFER, repeats=False),
+    scripted(_TEXT.name("power-fails-after-commit"), BANK, TRANSFER, repeats=False),
     lambda at: _outage(at + AT_COMMIT + TURN),
 )
 TWO_OUTAGES = _with(
     scripted(
-        _TEXT["run-transactions-go-between"], BANK, TRANSFER,
+        _TEXT.name("two-power-failures"), BANK, TRANSFER,
         "eve read checking; eve write loan 1; ann write checking 15; ann commit; eve commit",
         "dan write savings 2; bob read checking; ann write savings 3; ann commit; dan commit",
         "bob read savings; bob commit; eve read savings; ann write savings 4; ann commit",
-        "eve write savings 5; eve commit", repeats=False,
+        "eve write savings 5; eve commit", repeats=False
     ),
     lambda at: [*_outage(at + 8.6 * TURN), *_outage(at + 21 * TURN)],
 )  # fmt: skip
@@ -146,14 +146,16 @@ TWO_OUTAGES = _with(
 def during_a_commit(repeats: bool) -> tuple[Situation, ...]:
     """Return the situations in which the store stops while it is writing to its disk."""
     rows = (f"ann write {key} 1" for key in WIDE)
-    wide = scripted(_TEXT["run-power-fails-during"], BANK, *rows, "ann commit", repeats=repeats)
+    wide = scripted(
+        _TEXT.name("power-fails-during-commit"), BANK, *rows, "ann commit", repeats=repeats
+    )
     unsynced = scripted(
-        _TEXT["run-crash-during-commit"], BANK, TRANSFER,
-        "bob read checking; bob read savings", repeats=repeats,
+        _TEXT.name("crash-then-power-failure"), BANK, TRANSFER,
+        "bob read checking; bob read savings", repeats=repeats
     )  # fmt: skip
     seen = scripted(
-        _TEXT["run-read-during-commit"], BANK, TRANSFER, "bob read checking",
-        repeats=repeats,
+        _TEXT.name("read-during-commit"), BANK, TRANSFER, "bob read checking",
+        repeats=repeats
     )  # fmt: skip
     return (
         _with(wide, lambda at, ms: _outage(at + AT_WIDE_COMMIT + ms, torn=True), 3, 3.5, 5, 7),
@@ -176,33 +178,33 @@ def _lost_reply(at: float, client: str = "ann") -> list[Fault]:
 
 
 LOST_REPLY = _with(
-    scripted(_TEXT["run-reply-commit-lost"], BANK, TRANSFER),
+    scripted(_TEXT.name("reply-to-commit-lost"), BANK, TRANSFER),
     lambda at: _lost_reply(at + AT_COMMIT),
 )
 OVERWRITTEN = _with(
     scripted(
-        _TEXT["run-commit-repeated-after"], BANK, TRANSFER,
-        "bob write checking 10; bob write savings 90; bob commit",
+        _TEXT.name("commit-repeated-after-restart"), BANK, TRANSFER,
+        "bob write checking 10; bob write savings 90; bob commit"
     ),
     lambda at: [*_lost_reply(at + AT_COMMIT), *_outage(at + 7 * TURN)],
 )  # fmt: skip
 LATE_COPY = _with(
     scripted(
-        _TEXT["run-commit-arrives-after"], BANK, TRANSFER,
-        "ann write checking 10; ann commit; ann write checking 5; ann commit",
+        _TEXT.name("abandoned-commit"), BANK, TRANSFER,
+        "ann write checking 10; ann commit; ann write checking 5; ann commit"
     ),
     lambda at: [Delay(110, "ann", "db", at + AT_COMMIT, 1)],
 )  # fmt: skip
 EARLY_COPY = _with(
-    scripted(_TEXT["run-commit-repeated-while"], BANK, TRANSFER),
+    scripted(_TEXT.name("commit-repeated-while-being-synced"), BANK, TRANSFER),
     lambda at: [Delay(PATIENCE - 1, "ann", "db", at + AT_COMMIT, 1)],
 )
 LOST_ABORT = _with(
-    replace(WRITE_SKEW, name=_TEXT["run-reply-aborted-commit"]),
+    replace(WRITE_SKEW, name=_TEXT.name("reply-to-aborted-commit-lost")),
     lambda at: _lost_reply(at + 5 * TURN, "bob"),
 )
 LOST_READ_ONLY = _with(
-    scripted(_TEXT["run-reply-read-only"], BANK, "ann read savings; ann commit"),
+    scripted(_TEXT.name("lost-read-only-reply"), BANK, "ann read savings; ann commit"),
     lambda at: _lost_reply(at + TURN),
 )
 
@@ -210,7 +212,7 @@ VISIBILITY = (COMMIT, ABANDONED, READ_SKEW, OLD_SNAPSHOT, OWN_WRITE, OWN_RANGE)
 CONFLICTS = (WRITE_SKEW, LOST_UPDATE, LATE_READ, NO_CONFLICT, AFTER_ABORT)
 RANGES = (PHANTOM, PHANTOM_AMONG_ROWS, OTHER_RANGE)
 REPEATS = (LOST_REPLY, OVERWRITTEN, LATE_COPY, EARLY_COPY, LOST_ABORT, LOST_READ_ONLY)
-RANDOM = Situation(_TEXT["run-random-transactions"], "")
+RANDOM = Situation(_TEXT.name("random"), "")
 MOVES = (Lose(), Late(ms=(30, 100)), Kill((5, 30)), Kill((5, 30), power=True, torn=True))
 AIMED = Attack(Adversary(("db",), MOVES, cases=10, since=FIRST, until=200, reach=80))
 

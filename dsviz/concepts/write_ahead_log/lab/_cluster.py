@@ -97,22 +97,24 @@ def two_halves(
 
 
 def calm(classes: Classes, seed: int) -> Case:
-    return two_halves(classes, _TEXT["run-nothing-goes-wrong"], seed, advice=_TEXT["replay"])
+    return two_halves(classes, _TEXT.name("calm"), seed, advice=_TEXT.advice("calm"))
 
 
 def killed(classes: Classes, seed: int) -> Case:
     return two_halves(
         classes,
-        _TEXT["run-process-killed"],
+        _TEXT.name("killed"),
         seed,
         Crash("db", at=150.0 + seed % 40),
-        advice=_TEXT["restart"],
+        advice=_TEXT.hint("restart"),
     )
 
 
 def power(classes: Classes, seed: int) -> Case:
     at = 140.0 + seed * 1.7 % 60
-    return two_halves(classes, "power fails", seed, PowerLoss("db", at=at), advice=_TEXT["restart"])
+    return two_halves(
+        classes, _TEXT.name("power"), seed, PowerLoss("db", at=at), advice=_TEXT.hint("restart")
+    )
 
 
 def torn_tail(classes: Classes, seed: int) -> Case:
@@ -120,25 +122,27 @@ def torn_tail(classes: Classes, seed: int) -> Case:
     at = 140.0 + seed * 1.3 % 60
     return two_halves(
         classes,
-        _TEXT["run-power-fails-torn"],
+        _TEXT.name("torn-tail"),
         seed,
         PowerLoss("db", at=at, torn=True),
-        advice=_TEXT["torn-tail"],
+        advice=_TEXT.advice("torn-tail"),
     )
 
 
 def torn_images(classes: Classes, seed: int) -> Case:
     """The same right after a checkpoint, when records hold whole pages and so many sectors."""
     fault = PowerLoss("db", at=CHECKPOINT + 22.0 + seed % 9, torn=True)
-    name = _TEXT["run-power-fails-right"]
-    return two_halves(classes, name, seed, fault, checkpoint=True, advice=_TEXT["torn-long-record"])
+    name = _TEXT.name("torn-images")
+    return two_halves(
+        classes, name, seed, fault, checkpoint=True, advice=_TEXT.advice("torn-images")
+    )
 
 
 def in_checkpoint(classes: Classes, seed: int, step: int, torn: bool) -> Case:
     """Power fails in one of nine steps of a checkpoint, each 2.5 ms after the one before."""
     at = CHECKPOINT + 1.3 + 2.5 * step
     name = f"power fails {at - CHECKPOINT:,g} ms into a checkpoint{', torn' if torn else ''}"
-    advice = _TEXT["torn-checkpoint"] if torn else _TEXT["interrupted-checkpoint"]
+    advice = _TEXT.hint("torn-checkpoint") if torn else _TEXT.hint("interrupted-checkpoint")
     fault = PowerLoss("db", at=at, torn=torn)
     return two_halves(classes, name, seed, fault, checkpoint=True, advice=advice)
 
@@ -149,7 +153,9 @@ def failed_sync(classes: Classes, seed: int, file: str) -> Case:
     faults = (DiskFailure("db", at=at, file=file), Restart("db", at=236), PowerLoss("db", at=258))
     what = {"wal": "the log", "page": "the pages", "root": "the root"}[file]
     name = f"a sync of {what} fails"
-    advice = _TEXT["failed-log-sync"] if file == "wal" else _TEXT["failed-checkpoint-sync"]
+    advice = (
+        _TEXT.hint("rewrite-after-failed-sync") if file == "wal" else _TEXT.hint("checkpoint-order")
+    )
     return two_halves(classes, name, seed, *faults, checkpoint=file != "wal", advice=advice)
 
 
@@ -157,7 +163,7 @@ def cut_recovery(classes: Classes, seed: int, step: int, torn: bool) -> Case:
     """Power fails again while the database recovers."""
     first = PowerLoss("db", at=150.0 + seed % 30)
     again = PowerLoss("db", at=215.0 + 2.6 * step, torn=torn)
-    name = _TEXT["run-power-fails-again"]
+    name = _TEXT.name("cut-recovery")
     return two_halves(
         classes,
         name,
@@ -165,7 +171,7 @@ def cut_recovery(classes: Classes, seed: int, step: int, torn: bool) -> Case:
         first,
         Restart("db", at=214.5),
         again,
-        advice=_TEXT["interrupted-recovery"],
+        advice=_TEXT.advice("cut-recovery"),
     )
 
 
@@ -181,12 +187,12 @@ def cut_recovery_of_failed_sync(classes: Classes, seed: int, step: int) -> Case:
         PowerLoss("db", at=99.0 + 2.6 * step),
         Restart("db", at=118.0),
     )
-    name = _TEXT["run-sync-log-fails"]
+    name = _TEXT.name("cut-recovery-of-failed-sync")
     return Case(
         name,
         bank(classes, name, ops, (145.0, 230.0), faults, end=300.0),
         seed,
-        advice=_TEXT["failed-log-sync"],
+        advice=_TEXT.hint("rewrite-after-failed-sync"),
     )
 
 
@@ -196,7 +202,7 @@ def rotten(classes: Classes, seed: int, record: int) -> Case:
     rot = tuple(BitRot("db", f"wal {n}", at=245, record=record, byte=byte) for n in SEGMENTS)
     faults = (*rot, Crash("db", at=255), Restart("db", at=262))
     ops = transfers(seed, (BEGIN, 230.0, 4.0))
-    name = _TEXT["run-bit-durable-log"]
+    name = _TEXT.name("rotten")
     return Case(name, bank(classes, name, ops, (240.0, 310.0), faults, end=380.0), seed)
 
 
@@ -205,7 +211,7 @@ def rotten_image(classes: Classes, seed: int) -> Case:
     rot = tuple(BitRot("db", f"wal {n}", at=245, byte=8204) for n in SEGMENTS)
     faults = (*rot, Crash("db", at=255), Restart("db", at=262))
     ops = transfers(seed, (BEGIN, 230.0, 4.0))
-    name = _TEXT["run-bit-page-image"]
+    name = _TEXT.name("rotten-image")
     return Case(name, bank(classes, name, ops, (240.0, 310.0), faults, end=380.0), seed)
 
 
@@ -218,11 +224,11 @@ def late_first_touch(classes: Classes, seed: int) -> Case:
     ops += transfers(seed + 1, (SECOND, 400.0, 5.0))
     faults = [Restart("db", at=262), PowerLoss("db", at=430), Restart("db", at=END)]
     cut = PowerLoss("db", at=CHECKPOINT + 6.0 + seed % 4, torn=True)
-    name = _TEXT["run-page-touched-just"]
+    name = _TEXT.name("late-first-touch")
     scenario = bank(
         classes, name, ops, (310.0, END + 60), [cut, *faults], checkpoint_every=CHECKPOINT
     )
-    return Case(name, scenario, seed, advice=_TEXT["torn-checkpoint"])
+    return Case(name, scenario, seed, advice=_TEXT.hint("torn-checkpoint"))
 
 
 # Loads ----------------------------------------------------------------------------------------
@@ -231,16 +237,16 @@ def late_first_touch(classes: Classes, seed: int) -> Case:
 def rush(classes: Classes, seed: int) -> Case:
     """A transfer each ms: five share a sync."""
     ops = transfers(seed, (BEGIN, 160.0, 1.0))
-    name = _TEXT["run-transfer-every-ms"]
+    name = _TEXT.name("rush")
     return Case(
-        name, bank(classes, name, ops, (250.0,), (), end=300.0), seed, advice=_TEXT["one-sync-each"]
+        name, bank(classes, name, ops, (250.0,), (), end=300.0), seed, advice=_TEXT.advice("rush")
     )
 
 
 def trickle(classes: Classes, seed: int) -> Case:
     """A transfer each 20 ms: each has a sync of its own and waits for nobody."""
     ops = transfers(seed, (BEGIN, 260.0, 20.0))
-    name = _TEXT["run-transfer-every-20"]
+    name = _TEXT.name("trickle")
     return Case(name, bank(classes, name, ops, (330.0,), (), end=380.0), seed)
 
 

@@ -4,19 +4,16 @@ from __future__ import annotations
 
 from dsviz.concepts.write_ahead_log.lab._cluster import rush
 from dsviz.concepts.write_ahead_log.lab._steps import Run, outage
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives, fault
 from dsviz.sim.faults import PowerLoss, Restart
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
-_RUN = Run(
-    _TEXT["run-finished-database"], "", (20, 95, 110), (150,), outage(113), checkpoint_every=60.0
-)
+_RUN = Run("The finished database", "", (20, 95, 110), (150,), outage(113), checkpoint_every=60.0)
 
 
 def _power_loss(classes: Classes) -> Scenario:

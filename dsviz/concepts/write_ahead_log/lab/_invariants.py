@@ -4,10 +4,8 @@ from __future__ import annotations
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.write_ahead_log.lab._cluster import FSYNC, HOP, SOON
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 SYNCED = "a transfer is synced before it is acknowledged"
 AHEAD = "the log is durable before the pages are written"
 
@@ -23,7 +21,7 @@ def syncs_before_acknowledging(trace: Trace) -> Verdict:
             said = f"db acknowledged a transfer at {told:,.2f} ms that had arrived at {came:,.2f} "
             said += "ms, and no sync that began after its arrival had ended"
             return Verdict(SYNCED, "violated", said, told, (), (op.id,))
-    return Verdict(SYNCED, "ok", _TEXT["ok-every-transfer-synced"])
+    return Verdict(SYNCED, "ok", "Every transfer was synced before it was acknowledged.")
 
 
 def logs_ahead_of_pages(trace: Trace) -> Verdict:
@@ -51,4 +49,4 @@ def logs_ahead_of_pages(trace: Trace) -> Verdict:
             said = f"db wrote “{data}” at {time:,.2f} ms, when the log record that it had appended "
             said += f"at {unsynced[0]:,.2f} ms was not durable yet"
             return Verdict(AHEAD, "violated", said, time, (cause,))
-    return Verdict(AHEAD, "ok", _TEXT["ok-log-always-ahead"])
+    return Verdict(AHEAD, "ok", "The log was always ahead of the pages.")

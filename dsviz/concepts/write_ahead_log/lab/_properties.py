@@ -10,13 +10,10 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.write_ahead_log.audit import books_balance, nothing_lost, recovers_a_prefix
 from dsviz.concepts.write_ahead_log.lab import _invariants as invariants
 from dsviz.concepts.write_ahead_log.lab._cluster import FSYNC, HOP
-from dsviz.content._wording import feedback_text
 from dsviz.grading.lab import Rule
 from dsviz.sim.faults import BitRot
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 Judge = Callable[[Trace], Verdict]
 
@@ -41,7 +38,7 @@ def no_surprises(trace: Trace) -> Verdict:
             place = where[-1].rstrip(":") if where else "before its first line"
             sentence = f"db stopped at {event.time:,.0f} ms {place}: {error}"
             return Verdict(name, "violated", sentence, event.time, (event.seq,))
-    return Verdict(name, "ok", _TEXT["ok-no-handler-raised"])
+    return Verdict(name, "ok", "No handler raised an exception.")
 
 
 def up_spans(trace: Trace) -> list[tuple[float, float]]:
@@ -66,7 +63,7 @@ def answers(trace: Trace) -> Verdict:
     """
     name = "answers"
     if any(isinstance(fault, BitRot) for fault in trace.faults):
-        return Verdict(name, "ok", _TEXT["ok-log-corrupt-so"])
+        return Verdict(name, "ok", "The log is corrupt, so db may refuse to start.")
     spans = up_spans(trace)
     for op in trace.history():
         if op.status == "ok" or not _due(op, spans, trace):
@@ -78,7 +75,7 @@ def answers(trace: Trace) -> Verdict:
         )
         at = min((op.call_ms or 0.0) + SETTLED, trace.duration)
         return Verdict(name, "violated", sentence, at, (), (op.id,), ANSWERED)
-    return Verdict(name, "ok", _TEXT["ok-every-request-answered"])
+    return Verdict(name, "ok", "Every request was answered in time.")
 
 
 def _due(op: Operation, spans: list[tuple[float, float]], trace: Trace) -> bool:
@@ -107,10 +104,10 @@ def shares_syncs(trace: Trace) -> Verdict:
     name = "shares syncs"
     ops = [op for op in trace.history() if op.f == "transfer"]
     if not ops:
-        return Verdict(name, "ok", _TEXT["ok-there-no-transfers"])
+        return Verdict(name, "ok", "There were no transfers.")
     late = [op for op in ops if op.status != "ok"]
     if late:
-        return Verdict(name, "violated", _TEXT["failed-transfer-not-answered"], late[0].call_ms)
+        return Verdict(name, "violated", "a transfer was not answered", late[0].call_ms)
     took = [(op.return_ms or 0.0) - (op.call_ms or 0.0) - 2 * HOP for op in ops]
     begin, end = ops[0].call_ms or 0.0, max(op.return_ms or 0.0 for op in ops)
     syncs = [event for event in trace.select("synced") if begin < event.time <= end]
@@ -153,10 +150,12 @@ RULES = {
     "acked transfers survive": Rule(1),
     "the books balance": Rule(2),
     "recovers a prefix": Rule(2),
-    JOURNALED: Rule(3, _TEXT["rule-3-transfer-synced-before"]),
-    invariants.SYNCED: Rule(3, _TEXT["rule-3-transfer-synced-before"]),
-    invariants.AHEAD: Rule(7, _TEXT["rule-7-log-durable-before"]),
-    DAMAGE: Rule(6, _TEXT["rule-6-damaged-records-detected"]),
+    JOURNALED: Rule(3, "Did a sync begin after the append, and end before the `ok`?"),
+    invariants.SYNCED: Rule(3, "Did a sync begin after the append, and end before the `ok`?"),
+    invariants.AHEAD: Rule(
+        7, "If the power fails now, can a page have a change that the log lacks?"
+    ),
+    DAMAGE: Rule(6, "Which bytes of a record does the checksum cover?"),
     "answers": Rule(4),
     ANSWERED: Rule(4),
     "shares syncs": Rule(5, cost=True),

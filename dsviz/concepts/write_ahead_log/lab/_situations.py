@@ -35,7 +35,7 @@ PAGES = Adversary(("db",), (KillAtPage((3,), power=True, torn=True),), 6, 1, sin
 
 def checkpoints(classes: Classes, seed: int) -> Case:
     """Return a run with a checkpoint every 100 ms, whose audit follows a power loss."""
-    name = _TEXT["run-checkpoint-every-100"]
+    name = _TEXT.name("checkpoint-every-100-ms")
     ops = transfers(seed, (BEGIN + 3.5, 370.0, 9.0))
     faults = (PowerLoss("db", at=385), Restart("db", at=388))
     scenario = bank(classes, name, ops, (460.0,), faults, checkpoint_every=100.0, end=499.0)
@@ -49,7 +49,7 @@ def aimed(adversary: Adversary, classes: Classes, seed: int) -> Iterator[Case]:
 
 def rotten_but_one(classes: Classes, seed: int) -> Case:
     """Return a run in which only the last record shows that the damaged one was durable."""
-    name = _TEXT["run-bit-flips-second"]
+    name = _TEXT.name("rotten-but-one")
     ops = transfers(seed, (BEGIN, 200.0, 20.0))
     rot = [BitRot("db", f"wal {n}", at=245, record=-2, byte=6 + seed % 20) for n in SEGMENTS]
     faults = (*rot, Crash("db", at=255), Restart("db", at=262))
@@ -104,7 +104,7 @@ GRADED = (
         _one_of_each,
         FINISHED,
         fixed_seeds=True,
-        label=_TEXT["label-one-fault-each"],
+        label="one fault of each kind",
     ),
     Check(
         "believes a failing disk nothing",
@@ -112,7 +112,7 @@ GRADED = (
         RECOVERS,
         _failing_disk,
         FINISHED,
-        label=_TEXT["label-failed-syncs-corruption"],
+        label="failed syncs and corruption",
     ),
     Check("survives torn pages", 1, RECOVERS, torn_pages, FINISHED, fixed_seeds=True),
     Check("recovery may be interrupted", 1, RECOVERS, _redo, FINISHED),
@@ -125,7 +125,7 @@ GRADED = (
         FINISHED,
         visible=False,
         repeats=("one mishap of each kind",),
-        label=_TEXT["label-random-faults-hidden"],
+        label="random faults, hidden seeds",
     ),
     Check(
         "torn pages, hidden seeds",

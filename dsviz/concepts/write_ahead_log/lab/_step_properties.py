@@ -12,13 +12,10 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.write_ahead_log.audit import audits
 from dsviz.concepts.write_ahead_log.lab._cluster import HOP, SOON
 from dsviz.concepts.write_ahead_log.lab._properties import DAMAGE
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Rule
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-_TEXT = feedback_text(__file__)
 
 LOGGED = "the log has every transfer"
 NUMBERED = "the LSNs are consecutive"
@@ -48,7 +45,7 @@ def logs_every_transfer(trace: Trace) -> Verdict:
         if logged != sent:
             said = f"db has received {_listed(sent)}, but its log contains {_listed(logged)}"
             return broken(LOGGED, trace, said, op)
-    return Verdict(LOGGED, "ok", _TEXT["ok-log-record-every"])
+    return Verdict(LOGGED, "ok", "The log has a record for every transfer.")
 
 
 def numbers_consecutively(trace: Trace) -> Verdict:
@@ -62,7 +59,7 @@ def numbers_consecutively(trace: Trace) -> Verdict:
         if op.result["lsn"] != start + len(found):
             said = f"the log ends at LSN {start + len(found)}, but self.lsn is {op.result['lsn']}"
             return broken(NUMBERED, trace, said, op)
-    return Verdict(NUMBERED, "ok", _TEXT["ok-lsns-no-gaps"])
+    return Verdict(NUMBERED, "ok", "The LSNs have no gaps and no duplicates.")
 
 
 def claims_nothing_unsynced(trace: Trace) -> Verdict:
@@ -80,7 +77,7 @@ def claims_nothing_unsynced(trace: Trace) -> Verdict:
                 said = f"record {lsn} says that the log was durable up to LSN {durable}, but "
                 said += f"record {durable} had not been synced when record {lsn} was appended"
                 return broken(MARKED, trace, said, op)
-    return Verdict(MARKED, "ok", _TEXT["ok-no-record-claims"])
+    return Verdict(MARKED, "ok", "No record claims too much.")
 
 
 def tracks_durable(trace: Trace) -> Verdict:
@@ -90,7 +87,7 @@ def tracks_durable(trace: Trace) -> Verdict:
         if durable != lsn:
             said = f"db is idle and its log ends at LSN {lsn}, but self.durable is {durable}"
             return broken(MARKED, trace, said, op)
-    return Verdict(MARKED, "ok", _TEXT["ok-self-durable-followed"])
+    return Verdict(MARKED, "ok", "self.durable followed the syncs.")
 
 
 def applies_only_intact_records(trace: Trace) -> Verdict:
@@ -108,7 +105,7 @@ def applies_only_intact_records(trace: Trace) -> Verdict:
             balances = ", ".join(f"{name} = {found[name]}" for name in "ABC")
             said = f"recovery applied a transfer that no client sent: the balances are {balances}"
             return broken(INTACT, trace, said, audit.op)
-    return Verdict(INTACT, "ok", _TEXT["ok-no-damaged-record"])
+    return Verdict(INTACT, "ok", "No damaged record was applied.")
 
 
 def detects_damage(trace: Trace) -> Verdict:
@@ -122,7 +119,7 @@ def detects_damage(trace: Trace) -> Verdict:
         if op.key and op.result != "None":
             said = f"a bit flipped at index {op.key} of a sealed record, and unseal accepted it"
             return broken(DAMAGE, trace, said, op)
-    return Verdict(DAMAGE, "ok", _TEXT["ok-every-damaged-record"])
+    return Verdict(DAMAGE, "ok", "Every damaged record was detected.")
 
 
 def shortens_the_log(trace: Trace) -> Verdict:
@@ -135,17 +132,17 @@ def shortens_the_log(trace: Trace) -> Verdict:
                 said = f"the checkpoint covered LSN {last}, but self.{name} is {found[name]}"
                 return broken(SHORTENED, trace, said, op)
         if found["segment"] == 1:
-            return broken(SHORTENED, trace, _TEXT["failed-no-new-segment"], op)
+            return broken(SHORTENED, trace, "the checkpoint did not start a new segment", op)
         if found["first_segment"]:
-            return broken(SHORTENED, trace, _TEXT["failed-old-segment-kept"], op)
-    return Verdict(SHORTENED, "ok", _TEXT["ok-checkpoint-deleted-old"])
+            return broken(SHORTENED, trace, "“wal 1” still has records after the checkpoint", op)
+    return Verdict(SHORTENED, "ok", "The checkpoint deleted the old log.")
 
 
 STEP_RULES = {
-    LOGGED: Rule(1, _TEXT["rule-1-log-every-transfer"]),
+    LOGGED: Rule(1, "Does each transfer add one record to the file `self.wal`?"),
     NUMBERED: Rule(1),
-    MARKED: Rule(3, _TEXT["rule-3-durable-last-synced"]),
-    INTACT: Rule(6, _TEXT["rule-6-no-damaged-record"]),
-    RESTORED: Rule(6, _TEXT["rule-6-intact-record-unsealed"]),
-    SHORTENED: Rule(7, _TEXT["rule-7-checkpoint-shortens-log"]),
+    MARKED: Rule(3, "`self.durable` is the last LSN that a finished sync has covered."),
+    INTACT: Rule(6, "Does `unseal` compare the stored checksum with that of the whole body?"),
+    RESTORED: Rule(6, "Does `unseal` remove exactly the bytes that `seal` added?"),
+    SHORTENED: Rule(7, "What does `move_redo_point` have to change in memory, and delete?"),
 }

@@ -109,67 +109,33 @@ KEEPS = (no_surprises, SURVIVE, BALANCE, PREFIX, ANSWERS, own.numbers_consecutiv
 COMMITS = (*KEEPS, _synced, own.tracks_durable)
 RECORDS = (own.logs_every_transfer, own.numbers_consecutively, own.claims_nothing_unsynced)
 
-CALM = Run(
-    _TEXT["run-no-faults"],
-    _TEXT["calm"],
-    (20, 35, 50),
-    (100,),
-)
-KILLED = Run(
-    _TEXT["run-process-killed"],
-    _TEXT["killed"],
-    (20, 35),
-    (106,),
-    crash(50),
-)
+CALM = Run(*_TEXT.situation("no-faults"), (20, 35, 50), (100,))
+KILLED = Run(*_TEXT.situation("process-killed"), (20, 35), (106,), crash(50))
 KILLED_TWICE = replace(
     KILLED,
-    name=_TEXT["run-process-killed-twice"],
+    name=_TEXT.name("killed-twice"),
     transfers=(20, 35, 85, 95),
     audits=(166,),
     faults=(*crash(50), *crash(110)),
 )
-POWER_FAILS = Run(
-    _TEXT["run-power-fails"],
-    _TEXT["power-fails"],
-    (20, 35, 85),
-    (106,),
-    outage(50),
-)
-RUSH = Run(
-    _TEXT["run-eight-transfers-9"],
-    _TEXT["rush"],
-    [20 + 1.2 * n for n in range(8)],
-    (80,),
-)
-LATECOMER = replace(RUSH, name=_TEXT["run-transfer-arrives-during"], transfers=(20, 23, 45))
+POWER_FAILS = Run(*_TEXT.situation("power-fails"), (20, 35, 85), (106,), outage(50))
+RUSH = Run(*_TEXT.situation("eight-transfers-in-9-ms"), [20 + 1.2 * n for n in range(8)], (80,))
+LATECOMER = replace(RUSH, name=_TEXT.name("latecomer"), transfers=(20, 23, 45))
 
 _FAILS = (DiskFailure("db", at=33, file="wal"), Restart("db", at=50))
-SYNC_FAILS = Run(
-    _TEXT["run-sync-fails-later"],
-    _TEXT["sync-fails"],
-    (20, 35),
-    (136,),
-    (*_FAILS, *outage(80)),
-)
+SYNC_FAILS = Run(*_TEXT.situation("sync-fails"), (20, 35), (136,), (*_FAILS, *outage(80)))
 ONLY_CACHED = Run(
-    _TEXT["run-sync-fails-db"],
-    _TEXT["only-cached"],
-    (20, 35, 105),
-    (96, 176),
-    (*_FAILS, *outage(120)),
+    *_TEXT.situation("only-cached"), (20, 35, 105), (96, 176), (*_FAILS, *outage(120))
 )
 
 BIT_FLIPS = Run(
-    _TEXT["run-bit-record-2"],
-    _TEXT["bit-flips"],
+    *_TEXT.situation("bit-flips"),
     (20, 35, 50),
     (126,),
     (BitRot("db", "wal 1", at=62, record=1, byte=AMOUNT), *crash(70)),
 )
 PROBED = Run(
-    _TEXT["run-auditor-flips-bits"],
-    _TEXT["probed"],
+    *_TEXT.situation("probed"),
     (),
     (50,),
     probes=[
@@ -179,23 +145,16 @@ PROBED = Run(
 )
 LONG_BODY = replace(
     PROBED,
-    name=_TEXT["run-auditor-flips-bits-record"],
+    name=_TEXT.name("long-body"),
     probes=[
         Op("unseal", str(index), BODY * 21, "db", 20 + 2 * n)
         for n, index in enumerate(("", 5000, 12_000, -5))
     ],
 )
-TORN = Run(
-    _TEXT["run-power-fails-while"],
-    _TEXT["torn"],
-    (20, 35, 36, 37),
-    (94,),
-    outage(38, torn=True),
-    seed=6,
-)
+TORN = Run(*_TEXT.situation("torn"), (20, 35, 36, 37), (94,), outage(38, torn=True), seed=6)
 TORN_TWICE = replace(
     TORN,
-    name=_TEXT["run-record-torn-more"],
+    name=_TEXT.name("torn-twice"),
     transfers=(20, 35, 36, 37, 100, 110),
     audits=(94, 186),
     faults=(*TORN.faults, *outage(130)),
@@ -203,19 +162,14 @@ TORN_TWICE = replace(
 TORN_TAILS = (*_seeded(TORN_TWICE, *range(1, 7)), *_seeded(_after_lsn_40(TORN_TWICE), 1, 3, 6))
 GAP = replace(
     TORN,
-    name=_TEXT["run-failed-sync-power"],
-    advice=_TEXT["gap"],
+    name=_TEXT.name("gap"),
+    advice=_TEXT.advice("gap"),
     audits=(101,),
     faults=(DiskFailure("db", at=33, file="wal"), *outage(45, torn=True)),
 )
 
 CHECKPOINT = Run(
-    _TEXT["run-checkpoint-60-ms"],
-    _TEXT["checkpoint"],
-    (20, 35, 85),
-    (156,),
-    outage(100),
-    checkpoint_every=60.0,
+    *_TEXT.situation("checkpoint"), (20, 35, 85), (156,), outage(100), checkpoint_every=60.0
 )
 _BUSY = replace(CHECKPOINT, transfers=(20, 35, 58, 59), recovery_delay=0.0)
 INTERRUPTED = [
@@ -227,7 +181,7 @@ FAILING = [
     replace(
         _BUSY,
         name=f"a sync of {what} fails in a checkpoint",
-        advice=_TEXT["sync-pages-fails-checkpoint"],
+        advice=_TEXT.hint("error-in-checkpoint"),
         transfers=(20, 35, 105),
         audits=(171,),
         faults=(DiskFailure("db", at=59, file=file), Restart("db", at=85), *outage(115)),
@@ -236,15 +190,14 @@ FAILING = [
 ]
 TORN_ROOT = replace(
     _BUSY,
-    name=_TEXT["run-power-fails-while-root"],
+    name=_TEXT.name("torn-root"),
     transfers=(20, 35, 105),
     audits=(171,),
     faults=(),
     tears_root=True,
 )
 TORN_PAGE = Run(
-    _TEXT["run-power-fails-while-second"],
-    _TEXT["torn-page"],
+    *_TEXT.situation("torn-page"),
     (20, 100),
     (203,),
     outage(147, torn=True),
@@ -253,7 +206,7 @@ TORN_PAGE = Run(
 )
 FIRST_PAGES = replace(
     TORN_PAGE,
-    name=_TEXT["run-power-fails-while-first"],
+    name=_TEXT.name("first-pages"),
     transfers=(20, 30, 40),
     audits=(133,),
     faults=outage(77, torn=True),
@@ -278,12 +231,8 @@ CHECKS = (
         (no_surprises, own.numbers_consecutively, *COMMITS[1:]),
         SYNC_FAILS,
         ONLY_CACHED,
-        replace(CALM, advice=_TEXT["no-faults"]),
-        replace(
-            ONLY_CACHED,
-            name=_TEXT["run-sync-fails-no"],
-            transfers=(20, 35),
-        ),
+        replace(CALM, advice=_TEXT.hint("successful-sync")),
+        replace(ONLY_CACHED, name=_TEXT.name("last-sync-fails"), transfers=(20, 35)),
     ),
     _step(
         "checksum",
@@ -310,23 +259,23 @@ CHECKS = (
         _after_lsn_40(BIT_FLIPS),
         replace(
             BIT_FLIPS,
-            name=_TEXT["run-bit-record-2-flips"],
+            name=_TEXT.name("bit-flip-and-two-restarts"),
             audits=(156,),
             faults=(*BIT_FLIPS.faults, Restart("db", at=110)),
         ),
-        replace(
-            BIT_FLIPS,
-            name=_TEXT["run-bit-flips-record"],
-            transfers=(20, 22, 23, 50),
-        ),
-        *(replace(run, advice=_TEXT["not-corrupt"]) for run in (KILLED_TWICE, *TORN_TAILS)),
+        replace(BIT_FLIPS, name=_TEXT.name("bit-flip-in-group-commit"), transfers=(20, 22, 23, 50)),
+        *(replace(run, advice=_TEXT.hint("not-corrupt")) for run in (KILLED_TWICE, *TORN_TAILS)),
     ),
     _step(
         "redo-point",
         "CheckpointDatabase",
         (no_surprises, own.shortens_the_log, ANSWERS),
         replace(
-            CHECKPOINT, name=_TEXT["run-checkpoint"], transfers=(20, 35), audits=(90,), faults=()
+            CHECKPOINT,
+            name=_TEXT.name("checkpoint-in-step"),
+            transfers=(20, 35),
+            audits=(90,),
+            faults=(),
         ),
     ),
     _step(

@@ -6,20 +6,19 @@ from dataclasses import replace
 
 from dsviz.concepts.your_first_node.lab._cluster import shop
 from dsviz.concepts.your_first_node.lab._situations import SALES
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
 from dsviz.narration import answered, dropped, fault, in_flight
 from dsviz.sim.faults import Cut, PowerLoss, Restart
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _one_sale(classes: Classes) -> Scenario:
     faults = (Cut("s1", "client", 14.5, 5), PowerLoss("s1", 30), Restart("s1", 42))
-    return replace(shop((5,), 1, classes, 1, 0, 75), name=_TEXT["run-finished-shop"], faults=faults)
+    return replace(shop((5,), 1, classes, 1, 0, 75), name="The finished shop", faults=faults)
 
 
 def _sales(classes: Classes) -> Scenario:

@@ -30,12 +30,12 @@ def _key_error_after_reply(what: str, facts: str) -> Callable[[Trace, Verdict], 
 HINTS = (
     Hint(
         "timer after reply",
-        _TEXT["timer-after-reply"],
+        _TEXT.hint("timer-after-reply"),
         _key_error_after_reply("timer", "a timer fired for a sale that was already confirmed"),
     ),
     Hint(
         "second reply",
-        _TEXT["second-reply"],
+        _TEXT.hint("second-reply"),
         _key_error_after_reply("deliver", "a second reply arrived for a confirmed sale"),
     ),
 )

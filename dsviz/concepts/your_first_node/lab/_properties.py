@@ -5,14 +5,11 @@ from __future__ import annotations
 from dsviz.check.timeline import timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.your_first_node.lab._cluster import SERVERS
-from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Rule, promises
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Property
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 REPLIES = "a reply names its request"
 CONFIRMED = "every sale is confirmed"
@@ -44,15 +41,13 @@ def replies_name_the_request(trace: Trace) -> Verdict:
             added.add(step.field("request_id"))
         elif step.sends("ok") and step.node == "client":
             if msg.dst != "user":
-                return step.violates(
-                    REPLIES, f"replied “ok” to {msg.dst}", _TEXT["failed-but-not-sale"]
-                )
+                return step.violates(REPLIES, f"replied “ok” to {msg.dst}", "but not to the sale")
             if msg.re not in ids or ids[msg.re] not in added:
-                return step.violates(REPLIES, "replied “ok”", _TEXT["failed-before-s1-confirmed"])
+                return step.violates(REPLIES, "replied “ok”", "before s1 had confirmed that sale")
             if msg.re in confirmed:
-                return step.violates(REPLIES, "replied “ok”", _TEXT["failed-but-already-confirmed"])
+                return step.violates(REPLIES, "replied “ok”", "but had already confirmed that sale")
             confirmed.add(msg.re)
-    return Verdict(REPLIES, "ok", _TEXT["ok-every-reply-named"])
+    return Verdict(REPLIES, "ok", "Every reply named its request.")
 
 
 def sales_are_confirmed(trace: Trace) -> Verdict:
@@ -61,7 +56,7 @@ def sales_are_confirmed(trace: Trace) -> Verdict:
         if op.f == "sale" and op.status != "ok":
             said = f"the sale of {op.value} dollars at {op.call_ms:,.0f} ms was never confirmed"
             return broken(CONFIRMED, trace, said, op)
-    return Verdict(CONFIRMED, "ok", _TEXT["ok-every-sale-confirmed"])
+    return Verdict(CONFIRMED, "ok", "Every sale was confirmed.")
 
 
 def retries_stop(trace: Trace) -> Verdict:
@@ -73,7 +68,7 @@ def retries_stop(trace: Trace) -> Verdict:
         elif step.sends("add") and (request := step.field("request_id")) in answered:
             but = f"although a request with that id was answered at {answered[request]:,.0f} ms"
             return step.violates(STOPS, f"sent the request {request}", but)
-    return Verdict(STOPS, "ok", _TEXT["ok-no-request-sent"])
+    return Verdict(STOPS, "ok", "No request was sent after its reply.")
 
 
 def total_is_exact(trace: Trace) -> Verdict:
@@ -100,7 +95,7 @@ def peers_know_the_total(trace: Trace) -> Verdict:
             did = f"last heard from s1, with the total {last.field('total')},"
             but = f"but the run went on until {trace.duration:,.0f} ms, and the total was {total}"
             return last.violates(SHARED, did, but)
-    return Verdict(SHARED, "ok", _TEXT["ok-other-servers-know"])
+    return Verdict(SHARED, "ok", "The other servers know the total of s1.")
 
 
 def log_stays_short(trace: Trace) -> Verdict:
@@ -108,7 +103,7 @@ def log_stays_short(trace: Trace) -> Verdict:
     states = (step for step in timeline(trace) if step.what == "state" and step.node == "s1")
     shown = [step for step in states if "log_length" in step.data]
     if not shown:
-        return Verdict(SHORT, "violated", _TEXT["failed-s1-does-not"], 0.0)
+        return Verdict(SHORT, "violated", "s1 does not list log_length in its shows", 0.0)
     starts = [step.event for step in timeline(trace) if step.what == "start" and step.node == "s1"]
     for step in shown:
         # A crash during a snapshot leaves a full log, and after each further one the server can
@@ -131,7 +126,7 @@ def snapshot_is_durable_first(trace: Trace) -> Verdict:
             return step.violates(SNAPSHOT, "made the next change to its disk", but)
         elif step.what == "write" and str(step.data).startswith("snapshot"):
             unsynced[step.event] = step.data
-    return Verdict(SNAPSHOT, "ok", _TEXT["ok-snapshot-durable-before"])
+    return Verdict(SNAPSHOT, "ok", "The snapshot was durable before the log was truncated.")
 
 
 COUNTED: tuple[Property, ...] = (
@@ -145,14 +140,16 @@ DURABLE = (*COUNTED, promises.saves_before_sending(SYNCED, SYNCED, ("added",)))
 COMPACTED = (*DURABLE, log_stays_short, snapshot_is_durable_first)
 JUDGED = (*COMPACTED, peers_know_the_total)
 RULES = {
-    REPLIES: Rule(1, _TEXT["rule-1-reply-names-request"]),
+    REPLIES: Rule(
+        1, "Does “added” carry the request id back, and does the client answer that sale once?"
+    ),
     CONFIRMED: Rule(1),
-    STOPS: Rule(1, _TEXT["rule-1-retries-stop"]),
+    STOPS: Rule(1, "Does each sale have its own request id, and is its timer canceled?"),
     EXACT: Rule(2),
-    SYNCED: Rule(3, _TEXT["rule-3-sale-synced-before"]),
-    SHARED: Rule(4, _TEXT["rule-4-other-servers-know"]),
-    SHORT: Rule(5, _TEXT["rule-5-log-stays-short"]),
-    SNAPSHOT: Rule(5, _TEXT["rule-5-snapshot-durable-first"]),
+    SYNCED: Rule(3, "If the power fails just after this reply, what is on the disk?"),
+    SHARED: Rule(4, "A timer fires only once. Does its handler set it again?"),
+    SHORT: Rule(5, "Does the snapshot replace the records of the log?"),
+    SNAPSHOT: Rule(5, "After a power failure, the disk may have any of the unsynced changes."),
     "no errors": Rule(6),
     "comes to rest": Rule(6),
 }

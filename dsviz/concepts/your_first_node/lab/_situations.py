@@ -24,61 +24,36 @@ RUNS = Setting(
     spread=1,
 )
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"])
-LOST_REQUEST = Situation(
-    _TEXT["run-request-lost"],
-    _TEXT["lost-request"],
-    lambda at: [Cut("client", "s1", at, 10)],
-)
-LOST_RETRY = Situation(
-    _TEXT["run-request-first-retries"],
-    _TEXT["lost-retry"],
-    lambda at: [Cut("client", "s1", at, 130)],
-)
+CALM = Situation(*_TEXT.situation("calm"))
+LOST_REQUEST = Situation(*_TEXT.situation("lost-request"), lambda at: [Cut("client", "s1", at, 10)])
+LOST_RETRY = Situation(*_TEXT.situation("lost-retry"), lambda at: [Cut("client", "s1", at, 130)])
 DUPLICATE_REPLY = Situation(
-    _TEXT["run-reply-arrives-twice"],
-    _TEXT["duplicate-reply"],
-    lambda at: [Duplicate(1.0, "s1", "client", at, 10)],
+    *_TEXT.situation("duplicate-reply"), lambda at: [Duplicate(1.0, "s1", "client", at, 10)]
 )
-LOST_REPLY = Situation(
-    _TEXT["run-reply-lost"],
-    _TEXT["lost-reply"],
-    lambda at: [Cut("s1", "client", at, 10)],
-)
+LOST_REPLY = Situation(*_TEXT.situation("lost-reply"), lambda at: [Cut("s1", "client", at, 10)])
 CRASH = Situation(
-    _TEXT["run-server-crashes"],
-    _TEXT["crash"],
-    lambda at: [Crash("s1", at + 40), Restart("s1", at + 45)],
+    *_TEXT.situation("crash"), lambda at: [Crash("s1", at + 40), Restart("s1", at + 45)]
 )
 RETRY_AFTER_CRASH = Situation(
-    _TEXT["run-server-crashes-before"],
-    _TEXT["retry-after-crash"],
+    *_TEXT.situation("retry-after-crash"),
     lambda at: [*LOST_REPLY.faults(at), Crash("s1", at + 15), Restart("s1", at + 20)],
 )
 POWER_FAILURE = Situation(
-    _TEXT["run-server-loses-power"],
-    _TEXT["power-failure"],
-    lambda at: [PowerLoss("s1", at + 40), Restart("s1", at + 45)],
+    *_TEXT.situation("power-failure"), lambda at: [PowerLoss("s1", at + 40), Restart("s1", at + 45)]
 )
 LATE_POWER_FAILURE = Situation(
-    _TEXT["run-server-loses-power-after"],
-    _TEXT["late-power-failure"],
+    *_TEXT.situation("late-power-failure"),
     lambda at: [PowerLoss("s1", at + 140), Restart("s1", at + 145)],
 )
 INTERRUPTED_SYNC = Situation(
-    _TEXT["run-crash-interrupts-sync"],
-    _TEXT["interrupted-sync"],
+    *_TEXT.situation("interrupted-sync"),
     lambda at: [
         *(Crash("s1", at + 4.5), Restart("s1", at + 10)),
         *(PowerLoss("s1", at + 90), Restart("s1", at + 95)),
     ],
     setting=replace(RUNS, cluster=partial(shop, SALES[:1], 3)),
 )
-LOST_TOTALS = Situation(
-    _TEXT["run-reports-other-servers"],
-    _TEXT["lost-totals"],
-    lambda at: [Cut("s1", "s2", at, 230)],
-)
+LOST_TOTALS = Situation(*_TEXT.situation("lost-totals"), lambda at: [Cut("s1", "s2", at, 230)])
 AIMED = Attack(
     Adversary(("s1",), (Lose(), Late(ms=(70,)), Repeat(), Kill((5, 40), power=True)), 12, until=150)
 )

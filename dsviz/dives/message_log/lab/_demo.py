@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.dives.message_log.lab._cluster import few_records
 from dsviz.grading.kit import (
     Benchmark,
@@ -15,14 +15,13 @@ from dsviz.narration import answered, holds
 from dsviz.sim.faults import Partition
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _old_leader_returns(classes: Classes) -> Scenario:
     run = few_records(classes, 370, p1=(50, 85), p2=(185,))
     faults = (Partition(("b1", "p1"), ("b2", "b3", "ctl", "p2"), 80, 165),)
-    return replace(run, name=_TEXT["run-finished-log"], faults=faults)
+    return replace(run, name="The finished log", faults=faults)
 
 
 def _records(classes: Classes) -> Scenario:

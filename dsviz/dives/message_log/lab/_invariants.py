@@ -6,13 +6,11 @@ from collections import defaultdict
 from typing import Any
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import steps
 from dsviz.dives.message_log.lab._cluster import MIN
 from dsviz.sim.faults import PowerLoss
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 ACKNOWLEDGED = "only safe records are acknowledged"
 SHOWN = "only safe records are read"
 FENCED = "a fetch from another epoch is ignored"
@@ -53,8 +51,8 @@ def reveals_only_what_is_safe(trace: Trace, reads: bool = True) -> Verdict:
     return Verdict(
         ACKNOWLEDGED,
         "ok",
-        _TEXT["ok-every-record-client"],
-        label=_TEXT["label-only-committed-records"],
+        "Every record that a client heard of was committed.",
+        label="only committed records are acknowledged",
     )
 
 
@@ -79,7 +77,7 @@ def ignores_other_epochs(trace: Trace) -> Verdict:
             said = f"{node} answered {peer}'s “fetch” from epoch {msg.epoch} at {time:,.0f} "
             said += f"ms, although it was in epoch {epoch[node]}"
             return Verdict(FENCED, "violated", said, time, (seq,))
-    return Verdict(FENCED, "ok", _TEXT["ok-every-fetch-answered"])
+    return Verdict(FENCED, "ok", "Every fetch was answered in its own epoch.")
 
 
 def keeps_committed_records(trace: Trace) -> Verdict:
@@ -117,7 +115,7 @@ def keeps_committed_records(trace: Trace) -> Verdict:
                 said = f"{msg.src} fetched at {time:,.0f} ms with a log of length {length}"
                 return Verdict(KEPT, "violated", f"{said}, although {why}", time, (cause,))
         committed[epoch] = len(revealed)
-    return Verdict(KEPT, "ok", _TEXT["ok-no-broker-dropped"])
+    return Verdict(KEPT, "ok", "No broker dropped a committed record.")
 
 
 def appends_of(trace: Trace, value: Any, until: float) -> tuple[int, ...]:
@@ -203,4 +201,4 @@ def logs_are_sound(trace: Trace) -> Verdict:
             said += f", but at {time:,.0f} ms, {broker} was in the controller's ISR without it"
             label = name.replace("safe", "committed")
             return Verdict(name, "violated", said, time, (cause,), label=label)
-    return Verdict("in order", "ok", _TEXT["ok-every-log-order"])
+    return Verdict("in order", "ok", "Every log was in order, and committed records were safe.")

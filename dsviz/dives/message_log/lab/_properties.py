@@ -6,7 +6,6 @@ from dataclasses import replace
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.message_log.lab import _invariants as invariants
 from dsviz.dives.message_log.lab._cluster import END, WITHIN
 from dsviz.grading.kit import (
@@ -16,8 +15,6 @@ from dsviz.grading.kit import (
 from dsviz.grading.properties import no_errors
 from dsviz.sim.faults import Crash, PowerLoss, Restart
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def nothing_is_lost(trace: Trace) -> Verdict:
@@ -39,7 +36,7 @@ def nothing_is_lost(trace: Trace) -> Verdict:
             said = f"{op.value} was acknowledged at {op.return_ms:,.0f} ms"
             said += f", and {read.key} does not have it at the end of the run"
             return promises.broken(name, trace, said, op, read)
-    return Verdict(name, "ok", _TEXT["ok-every-acknowledged-record"])
+    return Verdict(name, "ok", "Every acknowledged record is in every log.")
 
 
 def no_record_twice(trace: Trace) -> Verdict:
@@ -64,7 +61,7 @@ def readers_agree(trace: Trace) -> Verdict:
                 said = f"{longest.key} showed {old} at {longest.return_ms:,.0f} ms"
                 said += f", but {read.key} showed {new} at that offset at {read.return_ms:,.0f} ms"
                 return promises.broken(name, trace, said, longest, read)
-    return Verdict(name, "ok", _TEXT["ok-all-reads-saw"])
+    return Verdict(name, "ok", "All reads saw the same log.")
 
 
 def in_order(trace: Trace) -> Verdict:
@@ -78,13 +75,13 @@ def in_order(trace: Trace) -> Verdict:
             if value != right:
                 said = f"{producer} sent {right} before {value}, and the log has {value} first"
                 return promises.broken(name, trace, said, reads[-1])
-    return Verdict(name, "ok", _TEXT["ok-each-producer-records"])
+    return Verdict(name, "ok", "Each producer's records are in order.")
 
 
 def goes_on(trace: Trace) -> Verdict:
     """Check that a record that is sent after the last fault is acknowledged in time."""
     name, since = "goes on", last_fault(trace)
-    label = _TEXT["label-writes-succeed-after"]
+    label = "writes succeed after recovery"
     for op in (op for op in trace.history() if op.f == "produce"):
         sent = op.call_ms or 0.0
         due = sent + WITHIN
@@ -93,7 +90,7 @@ def goes_on(trace: Trace) -> Verdict:
             said = f"{op.value}, sent at {sent:,.0f} ms, was not acknowledged by {due:,.0f} ms, "
             said += f"although there were no faults after {since:,.0f} ms"
             return promises.broken(name, trace, said, op, label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-record-acknowledged"], label=label)
+    return Verdict(name, "ok", "Every record was acknowledged in time.", label=label)
 
 
 JUDGED = (
@@ -110,12 +107,12 @@ RULES = {
     "no record twice": Rule(1),
     "in order": Rule(1),
     "goes on": Rule(2),
-    invariants.ACKNOWLEDGED: Rule(3, _TEXT["rule-3-only-safe-records"]),
-    invariants.SHOWN: Rule(4, _TEXT["rule-4-only-safe-records"]),
+    invariants.ACKNOWLEDGED: Rule(3, "Which brokers had this record when it was acknowledged?"),
+    invariants.SHOWN: Rule(4, "Up to which offset was this broker's log known to be committed?"),
     "readers agree": Rule(4),
     "nothing is lost": Rule(5),
-    invariants.KEPT: Rule(5, _TEXT["rule-5-brokers-keep-committed"]),
-    invariants.FENCED: Rule(6, _TEXT["rule-6-fetch-from-another"]),
+    invariants.KEPT: Rule(5, "Which records would be lost if this broker were elected now?"),
+    invariants.FENCED: Rule(6, "Does a fetch from another epoch say what the follower has now?"),
     "no errors": Rule(7),
     "comes to rest": Rule(7),
 }

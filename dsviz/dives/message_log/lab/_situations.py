@@ -24,44 +24,36 @@ _TEXT = feedback_text(__file__)
 # Disks are written back at 100 and 200 ms: a power loss has to find something that is not.
 RUNS = Setting(partial(cluster, "KafkaBroker"), JUDGED, ("KafkaBroker",), begin=152.0, spread=5)
 
-CALM = Situation(
-    _TEXT["run-no-faults"],
-    _TEXT["calm"],
-)
+CALM = Situation(*_TEXT.situation("calm"))
 LEADING = (
     CALM,
     Situation(
-        _TEXT["run-leader-crashes"],
-        _TEXT["leader-crashes"],
+        *_TEXT.situation("leader-crashes"),
         lambda at, later: [Crash("b1", at + later)],
         after=(0, 8),
     ),
     Situation(
-        _TEXT["run-leader-cut-off"],
-        _TEXT["leader-cut-off-then-crashes"],
+        *_TEXT.situation("leader-cut-off-and-then-crashes"),
         lambda at: [Cut("b1", "b2", at, 60), Cut("b1", "b3", at, 60), Crash("b1", at + 60)],
     ),
     Situation(
-        _TEXT["run-leader-cut-off-long"],
-        _TEXT["leader-cut-off-long-time"],
+        *_TEXT.situation("isolated-leader-crashes"),
         lambda at: [Cut("b1", "b2", at, 200), Cut("b1", "b3", at, 200), Crash("b1", at + 180)],
     ),
 )
 # In these, no follower has to truncate its log.
 LEADING_ALONE = (
     Situation(
-        _TEXT["run-follower-fetches-delayed"],
-        _TEXT["follower-fetches-delayed-leader-crashes"],
+        _TEXT.name("slow-fetches-and-failover"),
+        _TEXT.hint("only-leader-appends"),
         lambda at: [Delay(10, "b2", "b1", at, 60), Crash("b1", at + 60)],
     ),
     Situation(
-        _TEXT["run-follower-crashes-restarts"],
-        _TEXT["follower-crashes-restarts"],
+        *_TEXT.situation("follower-crashes-and-restarts"),
         lambda at: [Crash("b3", at), Restart("b3", at + 110)],
     ),
     Situation(
-        _TEXT["run-only-follower-behind"],
-        _TEXT["only-follower-behind-stays-up"],
+        *_TEXT.situation("only-follower-behind-stays-up"),
         lambda at: [
             Cut("b1", "b2", at, 60),
             Crash("b1", at + 60),
@@ -72,18 +64,15 @@ LEADING_ALONE = (
 )
 FOLLOWING = (
     Situation(
-        _TEXT["run-leader-crashes-while"],
-        _TEXT["leader-crashes-while-successor-behind"],
+        *_TEXT.situation("successor-behind"),
         lambda at: [Cut("b1", "b2", at, 60), Crash("b1", at + 60)],
     ),
     Situation(
-        _TEXT["run-fetch-response-delayed"],
-        _TEXT["fetch-response-delayed-leader-crashes"],
+        *_TEXT.situation("late-response-and-failover"),
         lambda at: [Delay(50, "b1", "b2", at, 15), Crash("b1", at + 50)],
     ),
     Situation(
-        _TEXT["run-leader-loses-power"],
-        _TEXT["leader-loses-power-restarts-once"],
+        *_TEXT.situation("leader-restarts-at-once"),
         lambda at: [
             PowerLoss("b1", at),
             Restart("b1", at + 5),
@@ -91,13 +80,11 @@ FOLLOWING = (
         ],
     ),
     Situation(
-        _TEXT["run-old-leader-comes"],
-        _TEXT["old-leader-comes-back"],
+        *_TEXT.situation("old-leader-comes-back"),
         lambda at: [Partition(("b1",), ("b2", "b3", "ctl"), at, 150)],
     ),
     Situation(
-        _TEXT["run-two-leaders-row"],
-        _TEXT["two-leaders-row-cut-off"],
+        *_TEXT.situation("two-leaders-cut-off"),
         lambda at: [
             Cut("b1", "b2", at, 60),  # b2 has less of the first epoch than b3
             Crash("b1", at + 60),
@@ -106,8 +93,8 @@ FOLLOWING = (
         ],
     ),
     Situation(
-        _TEXT["run-two-leaders-row-crash"],
-        _TEXT["follower-fetches-delayed-leader-crashes"],
+        _TEXT.name("two-leaders-in-row-crash"),
+        _TEXT.hint("only-leader-appends"),
         lambda at: [
             Crash("b1", at),
             Cut("b2", "b3", at + 70, 60),
@@ -118,16 +105,14 @@ FOLLOWING = (
 )
 STARTING = (
     Situation(
-        _TEXT["run-all-brokers-crash"],
-        _TEXT["all-brokers-crash"],
+        *_TEXT.situation("all-brokers-crash"),
         lambda at: [
             *(Crash(broker, at) for broker in BROKERS),
             *(Restart(broker, at + 20) for broker in BROKERS),
         ],
     ),
     Situation(
-        _TEXT["run-follower-loses-power"],
-        _TEXT["follower-loses-power"],
+        *_TEXT.situation("follower-loses-power"),
         lambda at, later: [
             PowerLoss("b3", at + later, torn=later > 0),
             Restart("b3", at + later + 5),
@@ -135,8 +120,7 @@ STARTING = (
         after=(-75, 28, 35, 43),  # at first nothing was written, then part of it
     ),
     Situation(
-        _TEXT["run-follower-loses-power-later"],
-        _TEXT["follower-loses-power-later-all"],
+        *_TEXT.situation("power-loss-then-all-crash"),
         lambda at, later: [
             PowerLoss("b3", at + later, torn=True),
             Restart("b3", at + later + 5),
@@ -148,8 +132,7 @@ STARTING = (
     ),
 )
 REELECTED = Situation(
-    _TEXT["run-old-leader-comes-back"],
-    _TEXT["reelected"],
+    *_TEXT.situation("reelected"),
     lambda at: [
         Partition(("b1",), ("b2", "b3", "ctl"), at, 130),
         *(Cut("p1", broker, at, 340) for broker in BROKERS[1:]),
@@ -158,8 +141,7 @@ REELECTED = Situation(
     ],
 )
 TRUNCATED = Situation(
-    _TEXT["run-old-leader-leads"],
-    _TEXT["truncated"],
+    *_TEXT.situation("truncated"),
     lambda at: [
         Partition(("b1", "b3"), ("b2", "ctl"), at, 130),  # b3 gets records that b2 lacks
         Partition(("p1", "p2"), ("b2",), at, 220),  # b2 leads, and its log stays short
@@ -182,8 +164,7 @@ AIMED = Attack(
     (LEADING_ALONE[1], FOLLOWING[3]),
 )
 STALE = Situation(
-    _TEXT["run-messages-between-brokers"],
-    _TEXT["stale"],
+    *_TEXT.situation("stale"),
     lambda at: [
         Crash("b3", at),
         Restart("b3", at + 5),
@@ -206,9 +187,9 @@ SAFE = situations(
     REELECTED,
     AIMED,
     TRUNCATED,
-    label=_TEXT["label-acknowledged-records-survive"],
+    label="acknowledged records survive",
 )
-STARTS = situations(RUNS, "it starts again", 2, *STARTING, label=_TEXT["label-recovery-from-disk"])
+STARTS = situations(RUNS, "it starts again", 2, *STARTING, label="recovery from disk")
 
 GRADED = (SAFE, STARTS)
 HIDDEN = hidden(
@@ -217,5 +198,5 @@ HIDDEN = hidden(
     3,
     *GRADED,
     last=DAY,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds",
 )

@@ -5,14 +5,11 @@ from __future__ import annotations
 from math import inf
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import steps
 from dsviz.grading.kit import (
     promises,
 )
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 
 def records_are_complete(trace: Trace) -> Verdict:
@@ -30,7 +27,7 @@ def records_are_complete(trace: Trace) -> Verdict:
                 said = f"in epoch 1, the record at offset {offset} of {msg.src}'s log is {record}"
                 said += ", which does not match its position, the epoch or the request"
                 return Verdict(name, "violated", said, time, (cause,))
-    return Verdict(name, "ok", _TEXT["ok-every-record-right"])
+    return Verdict(name, "ok", "Every record has the right fields.")
 
 
 def only_b1_handles_requests(trace: Trace) -> Verdict:
@@ -42,7 +39,7 @@ def only_b1_handles_requests(trace: Trace) -> Verdict:
         if what == "deliver" and msg.kind == "produce" and node != "b1" and seq in did:
             said = f"{node} {did[seq]} {msg.value} when {peer} sent it at {time:,.0f} ms"
             return Verdict(name, "violated", f"{said}, although b1 was the leader", time, (seq,))
-    return Verdict(name, "ok", _TEXT["ok-only-leader-accepted"])
+    return Verdict(name, "ok", "Only the leader accepted records.")
 
 
 def offsets_are_right(trace: Trace) -> Verdict:
@@ -55,7 +52,7 @@ def offsets_are_right(trace: Trace) -> Verdict:
         if op.value in log and op.result != log.index(op.value):
             said = f"{op.value} was acknowledged with offset {op.result}, "
             return promises.broken(name, trace, f"{said}but is at offset {log.index(op.value)}", op)
-    return Verdict(name, "ok", _TEXT["ok-every-record-acknowledged-offset"])
+    return Verdict(name, "ok", "Every record was acknowledged with its offset.")
 
 
 def all_are_acknowledged(trace: Trace) -> Verdict:
@@ -65,7 +62,7 @@ def all_are_acknowledged(trace: Trace) -> Verdict:
         if op.f == "produce" and op.status != "ok":
             said = f"{op.process} kept retrying {op.value}, but no broker ever acknowledged it"
             return promises.broken(name, trace, said, op)
-    return Verdict(name, "ok", _TEXT["ok-every-record-acknowledged-2"])
+    return Verdict(name, "ok", "Every record was acknowledged.")
 
 
 def replies_once(trace: Trace) -> Verdict:
@@ -77,7 +74,7 @@ def replies_once(trace: Trace) -> Verdict:
             return Verdict(name, "violated", said, time, (cause,))
         if sent:
             answered.add(msg.re)
-    return Verdict(name, "ok", _TEXT["ok-no-request-answered"])
+    return Verdict(name, "ok", "No request was answered twice.")
 
 
 def fetches_after_records(trace: Trace) -> Verdict:
@@ -90,7 +87,7 @@ def fetches_after_records(trace: Trace) -> Verdict:
             if not msg.records:
                 said = f"{node} fetched again at {time:,.0f} ms, although the response was empty"
             return Verdict(name, "violated", said, time, (seq,))
-    return Verdict(name, "ok", _TEXT["ok-each-follower-fetched"])
+    return Verdict(name, "ok", "Each follower fetched again when it had new records.")
 
 
 def high_watermark_never_falls(trace: Trace) -> Verdict:
@@ -102,7 +99,7 @@ def high_watermark_never_falls(trace: Trace) -> Verdict:
                 said = f"b1's high watermark was {highest}, but at {time:,.0f} ms it sent "
                 return Verdict(name, "violated", f"{said}{msg.high_watermark}", time, (cause,))
             highest = msg.high_watermark
-    return Verdict(name, "ok", _TEXT["ok-high-watermark-never"])
+    return Verdict(name, "ok", "The high watermark never fell.")
 
 
 def acknowledges_when_committed(trace: Trace) -> Verdict:
@@ -121,4 +118,4 @@ def acknowledges_when_committed(trace: Trace) -> Verdict:
                 if offset < msg.high_watermark and first.get(value, inf) > time:
                     said = f"{value} was below {msg.src}'s high watermark at {time:,.0f} ms, "
                     return Verdict(name, "violated", f"{said}but was still waiting", time, (cause,))
-    return Verdict(name, "ok", _TEXT["ok-each-record-acknowledged"])
+    return Verdict(name, "ok", "Each record was acknowledged as soon as it was committed.")

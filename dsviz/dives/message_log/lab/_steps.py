@@ -77,22 +77,16 @@ COMMITTING = (
 READING = (invariants.reveals_only_what_is_safe, *STORING, goes_on)
 COPYING = (readers_agree, *STORING, invariants.reveals_only_what_is_safe, goes_on)
 
-THREE_RECORDS = _small(
-    _TEXT["run-no-faults"],
-    _TEXT["three-records"],
-    200,
-    p1=(50, 125),
-    p2=(85,),
-)
-_RETRY = _TEXT["retry"]
+THREE_RECORDS = _small(*_TEXT.situation("three-records"), 200, p1=(50, 125), p2=(85,))
+_RETRY = _TEXT.hint("retry")
 LOST_ACK = _small(
-    _TEXT["run-acknowledgment-lost"], _RETRY, 200, Cut("b1", "p1", 45, 20), p1=(50, 125), p2=(65,)
+    _TEXT.name("lost-ack"), _RETRY, 200, Cut("b1", "p1", 45, 20), p1=(50, 125), p2=(65,)
 )
-_ORDER = _TEXT["order"]
+_ORDER = _TEXT.hint("order")
 LOST_REQUESTS = (
-    _small(_TEXT["run-request-lost"], _ORDER, 160, Cut("p1", "b1", 45, 15), p1=(50, 65)),
+    _small(_TEXT.name("request-lost"), _ORDER, 160, Cut("p1", "b1", 45, 15), p1=(50, 65)),
     _small(
-        _TEXT["run-later-request-lost"],
+        _TEXT.name("later-request-lost"),
         _ORDER,
         200,
         Cut("p1", "b1", 45, 15),
@@ -100,13 +94,13 @@ LOST_REQUESTS = (
         p2=(15, 25, 125),
     ),
     _small(
-        _TEXT["run-older-record-retried"], _ORDER, 160, Cut("b1", "p1", 45, 15), p1=(10, 50, 65)
+        _TEXT.name("older-record-retried"), _ORDER, 160, Cut("b1", "p1", 45, 15), p1=(10, 50, 65)
     ),
 )
-_STATE = _TEXT["state"]
+_STATE = _TEXT.hint("state")
 FAILOVERS = (
     _small(
-        _TEXT["run-acknowledgment-lost-leader"],
+        _TEXT.name("acknowledgment-lost-and-leader-crashes"),
         _STATE,
         260,
         Cut("b1", "p1", 45, 25),
@@ -115,7 +109,7 @@ FAILOVERS = (
         p2=(20,),
     ),
     _small(
-        _TEXT["run-leader-crashes-between"],
+        _TEXT.name("leader-crashes-between-two-records"),
         _STATE,
         300,
         Crash("b1", 70),
@@ -123,10 +117,10 @@ FAILOVERS = (
         p2=(25, 210),
     ),
 )
-_COMMIT = _TEXT["commit"]
+_COMMIT = _TEXT.hint("commit")
 UNREPLICATED = (
     _small(
-        _TEXT["run-leader-crashes-before"],
+        _TEXT.name("crash-before-replication"),
         _COMMIT,
         260,
         *_cut_off_followers(40, 30),
@@ -134,21 +128,22 @@ UNREPLICATED = (
         p1=(50,),
     ),
     replace(THREE_RECORDS, advice=_COMMIT),
-    _small(_TEXT["run-one-follower-behind"], _COMMIT, 200, Cut("b1", "b3", 40, 50), p1=(50,)),
-    _small(_TEXT["run-isr-shrinks-leader"], _COMMIT, 420, *_cut_off_followers(40, 200), p1=(50,)),
-    _small(_TEXT["run-two-records-committed"], _COMMIT, 140, p1=(50,), p2=(51,)),
+    _small(_TEXT.name("one-follower-behind"), _COMMIT, 200, Cut("b1", "b3", 40, 50), p1=(50,)),
     _small(
-        _TEXT["run-follower-leaves-isr"],
-        _TEXT["follower-leaves-isr-joins-again"],
+        _TEXT.name("isr-shrinks-to-leader"), _COMMIT, 420, *_cut_off_followers(40, 200), p1=(50,)
+    ),
+    _small(_TEXT.name("two-records-committed-together"), _COMMIT, 140, p1=(50,), p2=(51,)),
+    _small(
+        *_TEXT.situation("follower-leaves-isr-and-joins-again"),
         200,
         Crash("b3", 80),
         Restart("b3", 85),
         p1=(50,),
     ),
 )
-_READ = _TEXT["read"]
+_READ = _TEXT.hint("read")
 EARLY_READ = _small(
-    _TEXT["run-consumer-reads-leader"],
+    _TEXT.name("early-read"),
     _READ,
     300,
     *_cut_off_followers(80, 30),
@@ -158,34 +153,20 @@ EARLY_READ = _small(
 )
 _DEPOSED = (Partition(("b1",), ("b2", "b3", "ctl"), 80, 140), Cut("p1", "b2", 80, 230))
 LONGER_LOG = _small(
-    _TEXT["run-old-leader-returns"],
-    _TEXT["longer-log"],
-    400,
-    *_DEPOSED,
-    p1=(50, 85),
-    p2=(265,),
-    reads=(305,),
+    *_TEXT.situation("longer-log"), 400, *_DEPOSED, p1=(50, 85), p2=(265,), reads=(305,)
 )
 OTHER_RECORD = _small(
-    _TEXT["run-old-leader-returns-log"],
-    _TEXT["other-record"],
-    400,
-    *_DEPOSED,
-    p1=(50, 85),
-    p2=(185,),
-    reads=(305,),
+    *_TEXT.situation("other-record"), 400, *_DEPOSED, p1=(50, 85), p2=(185,), reads=(305,)
 )
 LATE_RESPONSE = _small(
-    _TEXT["run-fetch-response-delayed"],
-    _TEXT["late-response"],
+    *_TEXT.situation("late-response"),
     280,
     Delay(50, "b1", "b2", 70, 15),
     Crash("b1", 115),
     p1=(50, 85),
 )
 EMPTY_LEADER = _small(
-    _TEXT["run-leader-loses-power"],
-    _TEXT["empty-leader"],
+    *_TEXT.situation("empty-leader"),
     240,
     PowerLoss("b1", 80),
     Restart("b1", 85),
@@ -193,8 +174,7 @@ EMPTY_LEADER = _small(
     p1=(50,),
 )
 OLD_REQUEST = _small(
-    _TEXT["run-old-leader-leads-again"],
-    _TEXT["old-request"],
+    *_TEXT.situation("old-request"),
     580,
     _DEPOSED[0],
     Cut("p1", "b2", 80, 230),
@@ -204,7 +184,7 @@ OLD_REQUEST = _small(
     p2=(185,),
 )
 STALE_WATERMARK = _small(
-    _TEXT["run-follower-missed-commit"],
+    _TEXT.name("stale-watermark"),
     OLD_REQUEST.advice,
     300,
     Cut("b1", "b2", 66, 20),
@@ -214,15 +194,14 @@ STALE_WATERMARK = _small(
     p1=(50,),
 )
 ALL_CRASH = _small(
-    _TEXT["run-all-brokers-crash"],
-    _TEXT["all-crash"],
+    *_TEXT.situation("all-crash"),
     260,
     *(Crash(broker, 110) for broker in BROKERS),
     *(Restart(broker, 130) for broker in BROKERS),
     p1=(50, 85),
 )
 TWO_RESTARTS = _small(
-    _TEXT["run-all-brokers-crash-twice"],
+    _TEXT.name("two-restarts"),
     ALL_CRASH.advice,
     380,
     *(Crash(broker, at) for at in (110, 230) for broker in BROKERS),
@@ -230,8 +209,7 @@ TWO_RESTARTS = _small(
     p1=(50, 85),
 )
 TORN = _small(
-    _TEXT["run-follower-loses-power"],
-    _TEXT["torn"],
+    *_TEXT.situation("torn"),
     300,
     PowerLoss("b3", 170, torn=True),
     Restart("b3", 175),

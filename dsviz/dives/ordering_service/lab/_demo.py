@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.dives.ordering_service.lab._cluster import cluster
 from dsviz.dives.ordering_service.lab._steps import shop
 from dsviz.grading.kit import Benchmark, Demo
@@ -12,12 +12,11 @@ from dsviz.grading.lab import Classes
 from dsviz.narration import answered, arrives
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _two_orders(classes: Classes) -> Scenario:
-    return replace(shop(classes, 1, 0, {1: 8, 2: 11}, 210), name=_TEXT["run-finished-shop"])
+    return replace(shop(classes, 1, 0, {1: 8, 2: 11}, 210), name="The finished shop")
 
 
 def _sale(classes: Classes) -> Scenario:

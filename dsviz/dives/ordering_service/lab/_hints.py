@@ -49,31 +49,15 @@ def _hint(words: str, advice: str, facts: Callable[[Trace, Verdict], str | None]
 
 
 HINTS = (
-    _hint("seats were free", _TEXT["seats-were-free"], _nothing),
-    _hint("lower number", _TEXT["lower-number"], _nothing),
-    _hint(
-        "already had its answer",
-        _TEXT["already-had-answer"],
-        _who_appended,
-    ),
-    _hint(
-        "although it was",
-        _TEXT["although-was"],
-        _who_appended,
-    ),
-    _hint("was told", _TEXT["was-told"], _nothing),
-    _hint(" and at ", _TEXT["and-at"], _nothing),
-    _hint("that it was paid", _TEXT["was-paid"], _nothing),
-    _hint(
-        "and got its money back",
-        _TEXT["got-money-back"],
-        _nothing,
-    ),
-    _hint("when it had", _TEXT["when-had"], _nothing),
-    _hint("never had a seat", _TEXT["never-had-seat"], _nothing),
-    _hint(
-        "and again at",
-        _TEXT["again"],
-        _mailed_again,
-    ),
+    _hint("seats were free", _TEXT.hint("refused-with-free-seats"), _nothing),
+    _hint("lower number", _TEXT.hint("lowest-free-seat"), _nothing),
+    _hint("already had its answer", _TEXT.hint("answer-changed"), _who_appended),
+    _hint("although it was", _TEXT.hint("illegal-transition"), _who_appended),
+    _hint("was told", _TEXT.hint("deciding-event"), _nothing),
+    _hint(" and at ", _TEXT.hint("and-at"), _nothing),
+    _hint("that it was paid", _TEXT.hint("paid-hold-expired"), _nothing),
+    _hint("and got its money back", _TEXT.hint("and-got-money-back"), _nothing),
+    _hint("when it had", _TEXT.hint("wrong-seat-in-email"), _nothing),
+    _hint("never had a seat", _TEXT.hint("email-without-seat"), _nothing),
+    _hint("and again at", _TEXT.hint("and-again-at"), _mailed_again),
 )

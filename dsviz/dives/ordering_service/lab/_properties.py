@@ -10,14 +10,12 @@ from typing import NamedTuple
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.ordering_service.lab._cluster import HOP, KNOWN
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 SEATS, LIMIT = 12, 120  # as the notebook gives them
 BEFORE = {"confirmed": "held", "released": "held", "refunded": "released"}
 SOON = 100  # ms within which everything is done that can be done
@@ -73,7 +71,7 @@ def seats_are_sold_once(trace: Trace) -> Verdict:
         if objection:
             said = f"{event.order} was {event.what} at {event.at:,.0f} ms, {objection}"
             if event.what not in ("held", "refused"):
-                label = _TEXT["label-only-allowed-changes"]
+                label = "only allowed changes happen"
             elif event.order in state:
                 label = ONE_ANSWER
             else:
@@ -84,7 +82,7 @@ def seats_are_sold_once(trace: Trace) -> Verdict:
             seats[event.seat] = event
         elif event.what == "released":
             seats = {seat: one for seat, one in seats.items() if one.order != event.order}
-    return Verdict(name, "ok", _TEXT["ok-each-seat-belonged"])
+    return Verdict(name, "ok", "Each seat belonged to one order at a time.")
 
 
 def _objection(event: Noted, last: Noted | None, seats: dict[str, Noted]) -> str:
@@ -133,7 +131,7 @@ def told_what_happened(trace: Trace) -> Verdict:
             if kind == "fail" and sum(at <= row.time for at in holds) < SEATS:
                 said = f"{order} was told “fail” at {row.time:,.0f} ms, although a seat was free"
                 return broken(name, trace, said, *(o for o in trace.history() if o.value == order))
-    return Verdict(name, "ok", _TEXT["ok-buyers-told-what"])
+    return Verdict(name, "ok", "Buyers were told what happened.")
 
 
 def goes_on(trace: Trace) -> Verdict:
@@ -145,7 +143,7 @@ def goes_on(trace: Trace) -> Verdict:
         if since <= asked and due < trace.duration and (op.return_ms or trace.duration) > due:
             said = f"{op.value}, ordered at {asked:,.0f} ms, had no answer by {due:,.0f} ms"
             return broken("goes on", trace, said, op, label="orders are answered in time")
-    return Verdict("goes on", "ok", _TEXT["ok-all-orders-answered"])
+    return Verdict("goes on", "ok", "All orders were answered.")
 
 
 def orders_end(trace: Trace) -> Verdict:
@@ -175,7 +173,7 @@ def _orders_end(trace: Trace, refunds: bool) -> Verdict:
             said = f"{event.order} was {event.what} at {event.at:,.0f} ms, and by {due:,.0f} ms "
             said += missing + (f" (it was {later[0].what} later)" if later else "")
             return _wrong(name, trace, event.order, said, due, "every order finishes in time")
-    return Verdict(name, "ok", _TEXT["ok-every-order-finished"])
+    return Verdict(name, "ok", "Every order finished in time.")
 
 
 def seats_wait(trace: Trace) -> Verdict:
@@ -197,7 +195,7 @@ def seats_wait(trace: Trace) -> Verdict:
         if known < until:
             said += f", and the saga had heard at {known:,.0f} ms that it was paid"
             return _wrong(name, trace, event.order, said, event.at, label)
-    return Verdict(name, "ok", _TEXT["ok-no-hold-released"])
+    return Verdict(name, "ok", "No hold was released early.")
 
 
 def _known(trace: Trace, event: Noted) -> float:
@@ -226,7 +224,7 @@ def _money_is_right(trace: Trace, events: list[Noted]) -> Verdict:
         card = [one for one in paid if one.order == event.order]
         for at, said in _money(event, card, calm, trace.duration):
             return _wrong(name, trace, event.order, said, at, "only confirmed orders pay")
-    return Verdict(name, "ok", _TEXT["ok-only-confirmed-orders"])
+    return Verdict(name, "ok", "Only confirmed orders paid, each once.")
 
 
 def _money(event: Noted, card: list[Noted], calm: float, end: float) -> Iterator[tuple[float, str]]:
@@ -271,7 +269,7 @@ def one_mail_each(trace: Trace) -> Verdict:
         if not times and due < trace.duration and end.what != "refused":
             said = f"{order} was {end.what} at {end.at:,.0f} ms, and had no email by {due:,.0f} ms"
             return _wrong(name, trace, order, said, due, label)
-    return Verdict(name, "ok", _TEXT["ok-every-buyer-got"])
+    return Verdict(name, "ok", "Every buyer got one email.")
 
 
 def _mails(trace: Trace) -> list[Noted]:

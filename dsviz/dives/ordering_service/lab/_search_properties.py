@@ -7,7 +7,6 @@ from math import inf
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.ordering_service.lab._properties import (
     LIMIT,
     SOON,
@@ -23,7 +22,6 @@ from dsviz.dives.ordering_service.lab._properties import (
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 BACKLOG_MS = 5  # that each order adds to a deadline, because events and emails go one at a time
 RETRY_MS = 60  # three polls without a fault, in which a saga repeats an unanswered charge
 _LABELS = {
@@ -72,7 +70,7 @@ def in_time(trace: Trace) -> Verdict:
                 else f"and took until {done:,.0f} ms"
             )
             return _wrong(name, trace, order, said, due, _LABELS[name])
-    return Verdict("every order ends", "ok", _TEXT["ok-every-deadline-met"])
+    return Verdict("every order ends", "ok", "Every deadline was met.")
 
 
 def holds_last(trace: Trace) -> Verdict:
@@ -85,7 +83,7 @@ def holds_last(trace: Trace) -> Verdict:
         ):
             said = f"{event.order} lost its seat at {event.at:,.0f} ms, and {why}"
             return _wrong(name, trace, event.order, said, event.at, "no hold is released early")
-    return Verdict(name, "ok", _TEXT["ok-no-hold-released"])
+    return Verdict(name, "ok", "No hold was released early.")
 
 
 def _objection(trace: Trace, order: str, until: float, released: float, calm: float) -> str:
@@ -110,7 +108,7 @@ def mailed_once(trace: Trace) -> Verdict:
     excused = len(_mails(trace)) < len(trace.select("log", "post"))
     # `in_time` looks for missing emails, and leaves room for a backlog.
     if "had no email" in verdict.sentence or (excused and "and again at" in verdict.sentence):
-        return Verdict(verdict.check, "ok", _TEXT["ok-no-buyer-got"])
+        return Verdict(verdict.check, "ok", "No buyer got a wrong email.")
     return verdict
 
 

@@ -24,29 +24,16 @@ CHARGES = Setting(cluster, PAID, ("OrderService", "BookingSaga"), {"Mailer": Sil
 # What can go wrong, by who has to think of it ---------------------------------------------------
 
 HALL = (
+    Situation(*_TEXT.situation("no-faults")),
+    Situation(*_TEXT.situation("store-responses-lost"), lambda at: [Cut("store", "d1", at, 60)]),
     Situation(
-        _TEXT["run-no-faults"],
-        _TEXT["no-faults"],
-    ),
-    Situation(
-        _TEXT["run-store-responses-lost"],
-        _TEXT["store-responses-lost"],
-        lambda at: [Cut("store", "d1", at, 60)],
-    ),
-    Situation(
-        _TEXT["run-order-service-paused"],
-        _TEXT["order-service-paused"],
+        *_TEXT.situation("order-service-paused"),
         lambda at, longer: [Pause("d2", at, longer)],
         after=(104, 126, 166),
     ),
+    Situation(*_TEXT.situation("long-service-pause"), lambda at: [Pause("d2", at, 290)]),
     Situation(
-        _TEXT["run-order-service-paused-long"],
-        _TEXT["order-service-paused-long-time"],
-        lambda at: [Pause("d2", at, 290)],
-    ),
-    Situation(
-        _TEXT["run-saga-sends-conflicting"],
-        _TEXT["saga-sends-conflicting-commands"],
+        *_TEXT.situation("saga-sends-conflicting-commands"),
         lambda at, later: [
             Delay(150, "cashier", "d1", at, later),
             Delay(150, "cashier", "d2", at, later),
@@ -57,38 +44,28 @@ HALL = (
     ),
 )
 MONEY = (
+    Situation(*_TEXT.situation("no-faults-in-payments")),
     Situation(
-        _TEXT["run-no-faults"],
-        _TEXT["no-faults-2"],
+        *_TEXT.situation("payment-provider-unreachable"), lambda at: [Cut("cashier", "psp", at, 80)]
     ),
     Situation(
-        _TEXT["run-payment-provider-unreachable"],
-        _TEXT["payment-provider-unreachable"],
-        lambda at: [Cut("cashier", "psp", at, 80)],
-    ),
-    Situation(
-        _TEXT["run-payment-provider-responses"],
-        _TEXT["payment-provider-responses-lost"],
+        *_TEXT.situation("payment-provider-responses-lost"),
         lambda at: [Cut("psp", "cashier", at, 80)],
     ),
     Situation(
-        _TEXT["run-payment-provider-responds"],
-        _TEXT["payment-provider-responds-late"],
+        *_TEXT.situation("payment-provider-responds-late"),
         lambda at: [Delay(130, "psp", "cashier", at, 180)],
     ),
     Situation(
-        _TEXT["run-saga-commands-lost"],
-        _TEXT["saga-commands-lost"],
+        *_TEXT.situation("saga-commands-lost"),
         lambda at: [Cut("cashier", desk, at, 220) for desk in DESKS],  # until slow banks answer
     ),
     Situation(
-        _TEXT["run-saga-crashes"],
-        _TEXT["saga-crashes"],
+        *_TEXT.situation("saga-crashes"),
         lambda at: [Crash("cashier", at), Restart("cashier", at + 110)],
     ),
     Situation(
-        _TEXT["run-saga-restarts-once"],
-        _TEXT["saga-restarts-once"],
+        *_TEXT.situation("saga-restarts-at-once"),
         lambda at: [
             Delay(25, "psp", "cashier", at, 20),
             Delay(20, "store", "cashier", at + 22, 20),
@@ -98,31 +75,25 @@ MONEY = (
     ),
 )
 LATE_REPLY = Situation(
-    _TEXT["run-payment-provider-responds-late"],
-    _TEXT["late-reply"],
+    *_TEXT.situation("late-reply"),
     lambda at: [Delay(70, "psp", "cashier", at, 100), Cut("cashier", "psp", at + 75, 100)],
 )
 MAILS = (
-    Situation(_TEXT["run-no-faults"], _TEXT["no-faults-3"]),
+    Situation(*_TEXT.situation("no-faults-in-emails")),
     Situation(
-        _TEXT["run-mailer-loses-power"],
-        _TEXT["mailer-loses-power"],
+        *_TEXT.situation("mailer-loses-power"),
         lambda at, later: [PowerLoss("mailer", at + later), Restart("mailer", at + later + 5)],
         after=(0, 5, 200, 205),  # at last the post has forgotten the first mails
     ),
     Situation(
-        _TEXT["run-email-service-unreachable"],
-        _TEXT["email-service-unreachable"],
-        lambda at: [Cut("mailer", "post", at, 50)],
+        *_TEXT.situation("email-service-unreachable"), lambda at: [Cut("mailer", "post", at, 50)]
     ),
     Situation(
-        _TEXT["run-email-service-responses"],
-        _TEXT["email-service-responses-lost"],
+        *_TEXT.situation("email-service-responses-lost"),
         lambda at: [Cut("post", "mailer", at, 160)],
     ),
     Situation(
-        _TEXT["run-email-service-responds"],
-        _TEXT["email-service-responds-late"],
+        *_TEXT.situation("email-service-responds-late"),
         lambda at, later: [
             Delay(35, "post", "mailer", at, 100),
             Cut("mailer", "post", at + later, 50),
@@ -166,5 +137,5 @@ HIDDEN = hidden(
     3,
     *GRADED,
     last=DAY,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds",
 )

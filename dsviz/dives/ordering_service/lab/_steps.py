@@ -103,7 +103,7 @@ def commands_are_answered(trace: Trace) -> Verdict:
             said = f"{row.node} was asked at {row.time:,.0f} ms to change {row.data.order} to "
             said += f"{row.data.to}, and never answered ok"
             return Verdict(name, "violated", said, trace.duration, (row.seq,), label=label)
-    return Verdict(name, "ok", _TEXT["ok-every-command-answered"], label=label)
+    return Verdict(name, "ok", "Every command was answered.", label=label)
 
 
 def refusals_are_events(trace: Trace) -> Verdict:
@@ -113,7 +113,7 @@ def refusals_are_events(trace: Trace) -> Verdict:
         if op.value not in refused or refused[op.value] > (op.return_ms or 0.0):
             said = f"{op.value} was told “fail” at {op.return_ms:,.0f} ms, without a refused event"
             return broken(ONE_ANSWER, trace, said, op)
-    return Verdict(ONE_ANSWER, "ok", _TEXT["ok-every-refusal-event"])
+    return Verdict(ONE_ANSWER, "ok", "Every refusal is an event.")
 
 
 def _small(promises: tuple[Property, ...], orders: Orders, until: float, **nodes: Any) -> Setting:
@@ -132,11 +132,11 @@ def _on(setting: Setting, *chosen: Situation) -> list[Situation]:
 _ANSWERED = (*SOLD, refusals_are_events, commands_are_answered)
 _HOLDS = (*SOLD, confirmed_orders_paid, seats_wait, holds_end)
 _PAIR: Orders = {1: 8, 2: 11}
-_FROM_EVENTS = _TEXT["from-events"]
-_FREE = _TEXT["free"]
-_REFUSAL = _TEXT["refusal"]
-_NEXT = _TEXT["next"]
-_DUE = _TEXT["due"]
+_FROM_EVENTS = _TEXT.hint("from-events")
+_FREE = _TEXT.hint("free")
+_REFUSAL = _TEXT.hint("refusal")
+_NEXT = _TEXT.hint("next-request")
+_DUE = _TEXT.hint("email-due")
 _SHOP = {"OrderService": "OrderService", "BookingSaga": "BookingSaga"}
 
 CHECKS = (
@@ -144,55 +144,57 @@ CHECKS = (
         "replay",
         _small(_ANSWERED, {1: 8, 2: 48, 3: 88}, 130),
         {"OrderService": "ReplayingService"},
-        Situation(_TEXT["run-one-order-time"], _TEXT["one-order-time"]),
+        Situation(*_TEXT.situation("one-order-at-time")),
     ),
     step(
         "version",
         _small(_ANSWERED, _PAIR, 110),
         {"OrderService": "VersionedService"},
-        Situation(_TEXT["run-two-orders-once"], _FROM_EVENTS),
+        Situation(_TEXT.name("two-orders-at-once"), _FROM_EVENTS),
         Situation(
-            _TEXT["run-store-responses-lost"],
+            _TEXT.name("store-responses-lost-in-step"),
             _FROM_EVENTS,
             lambda at: [Cut("store", "d1", at + 5, 60)],
         ),
         Situation(
-            _TEXT["run-order-service-paused"], _FROM_EVENTS, lambda at: [Pause("d2", at + 4, 90)]
+            _TEXT.name("order-service-paused-in-step"),
+            _FROM_EVENTS,
+            lambda at: [Pause("d2", at + 4, 90)],
         ),
     ),
     step(
         "change",
         _small((*_ANSWERED, orders_end), {4: 8, 5: 28, 6: 48}, 350, saga=Wishes),
         {"OrderService": "CheckingService"},
-        Situation(_TEXT["run-conflicting-commands"], _TEXT["conflicting-commands"]),
+        Situation(*_TEXT.situation("conflicting-commands")),
     ),
     step(
         "reuse",
         _small(_ANSWERED, {1: 8, 2: 28, 3: 158, 5: 248, 9: 268}, 300, saga=Wishes),
         {"OrderService": "ReusingService"},
-        Situation(_TEXT["run-seat-released"], _FREE),
-        Situation(_TEXT["run-twelve-orders"], _FREE, setting=_small((), _in_turn(12), 250)),
+        Situation(_TEXT.name("seat-released"), _FREE),
+        Situation(_TEXT.name("twelve-orders"), _FREE, setting=_small((), _in_turn(12), 250)),
     ),
     step(
         "refuse",
         _small((*SOLD, refusals_are_events, orders_end), _in_turn(13), 360),
         {"OrderService": "OrderService"},
-        Situation(_TEXT["run-thirteen-orders"], _REFUSAL),
+        Situation(_TEXT.name("thirteen-orders"), _REFUSAL),
         *_on(SELLS, *HALL[:-1]),
     ),
     step(
         "pay",
         _small(PAID, _PAIR, 250, psp=FastProvider),
         _SHOP | {"BookingSaga": "PayingSaga"},
-        Situation(_TEXT["run-no-faults"], _NEXT),
+        Situation(_TEXT.name("no-faults-in-step"), _NEXT),
         *MONEY[1:3],
         Situation(
-            _TEXT["run-saga-commands-lost"],
+            _TEXT.name("saga-commands-lost-in-step"),
             _NEXT,
             lambda at: [Cut("cashier", one, at, 80) for one in DESKS],
         ),
         Situation(
-            _TEXT["run-saga-crashes"],
+            _TEXT.name("saga-crashes-in-step"),
             _NEXT,
             lambda at: [Crash("cashier", at + 17), Restart("cashier", at + 30)],
         ),
@@ -204,23 +206,23 @@ CHECKS = (
         "expire",
         _small(_HOLDS, _PAIR, 250),
         _SHOP | {"BookingSaga": "ExpiringSaga"},
-        Situation(_TEXT["run-slow-payment"], _TEXT["slow-payment"]),
+        Situation(*_TEXT.situation("slow-payment")),
         *_on(CHARGES, MONEY[0], *MONEY[3:]),
     ),
     step(
         "refund",
         _small(PAID, _PAIR, 360),
         _SHOP,
-        Situation(_TEXT["run-slow-payment"], _TEXT["slow-payment-2"]),
+        Situation(*_TEXT.situation("slow-payment-in-step")),
         *_on(CHARGES, *MONEY[1:], HALL[-1], LATE_REPLY),
     ),
     step(
         "emails",
         _small(JUDGED, _PAIR, 380),
         _SHOP | {"Mailer": "BasicMailer"},
-        Situation(_TEXT["run-confirmation-refund"], _DUE),
+        Situation(_TEXT.name("confirmation-and-refund"), _DUE),
         Situation(
-            _TEXT["run-thirteen-orders"],
+            _TEXT.name("thirteen-orders"),
             _DUE,
             setting=_small((), _in_turn(13), 400, psp=FastProvider),
         ),
@@ -232,13 +234,11 @@ CHECKS = (
         replace(MAILS[2], faults=lambda at: [Cut("mailer", "post", at, 80)]),
         *_on(RUNS, MAILS[0], *MAILS[3:]),
         Situation(
-            _TEXT["run-reply-duplicated"],
-            _TEXT["reply-duplicated"],
+            *_TEXT.situation("reply-duplicated"),
             lambda at: [Duplicate(1.0, "post", "mailer", at, 100)],
         ),
         Situation(
-            _TEXT["run-twelve-emails-waiting"],
-            _TEXT["twelve-emails-waiting"],
+            *_TEXT.situation("twelve-emails-waiting"),
             lambda at: [Cut("mailer", "post", at, 250)],
             setting=_small((), _in_turn(12), 205, psp=FastProvider),
         ),
@@ -248,7 +248,7 @@ CHECKS = (
         _small(JUDGED, _in_turn(9), 60, psp=FastProvider),
         _SHOP | {"Mailer": "Mailer"},
         Situation(
-            _TEXT["run-mailer-loses-power"],
+            _TEXT.name("mailer-loses-power-in-step"),
             MAILS[1].advice,
             lambda at: [PowerLoss("mailer", at + 250), Restart("mailer", at + 260)],
         ),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.dives.replicated_database.lab._cluster import MONITORS, few_writes
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
@@ -12,14 +12,13 @@ from dsviz.narration import answered, arrives, holds
 from dsviz.sim.faults import Partition
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _old_primary_returns(classes: Classes) -> Scenario:
     run = few_writes(classes, 360, app=(45, 250), atm=(95,))
     faults = (Partition(("a", "atm"), ("b", "c", "app", "reader", *MONITORS), 85, 200),)
-    return replace(run, name=_TEXT["run-finished-database"], faults=faults)
+    return replace(run, name="The finished database", faults=faults)
 
 
 def _writes(classes: Classes) -> Scenario:

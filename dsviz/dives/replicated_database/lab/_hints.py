@@ -19,7 +19,7 @@ def _stalls_without_faults(trace: Trace, verdict: Verdict) -> str | None:
 HINTS = (
     Hint(
         "a request stalls without faults",
-        _TEXT["request-stalls-without-faults"],
+        _TEXT.hint("request-stalls-without-faults"),
         _stalls_without_faults,
     ),
 )

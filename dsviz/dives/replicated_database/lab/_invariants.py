@@ -6,11 +6,9 @@ from collections import defaultdict
 from typing import Any
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import steps
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 ONE_LEADER = "at most one leader per epoch"
 PROMISED = "an older epoch is not obeyed"
 TRUE = "a follower confirms only what it received"
@@ -67,7 +65,7 @@ def keeps_its_word(trace: Trace) -> Verdict:
         newest[msg.src] = max(newest[msg.src], epoch)
         if msg.kind == "flushed":
             held[msg.src] = max(held[msg.src], (epoch, lsn))
-    return Verdict(ONE_LEADER, "ok", _TEXT["ok-every-server-messages"])
+    return Verdict(ONE_LEADER, "ok", "Every server's messages were consistent.")
 
 
 def reveals_only_what_is_safe(trace: Trace, reads: bool = True) -> Verdict:
@@ -98,4 +96,4 @@ def reveals_only_what_is_safe(trace: Trace, reads: bool = True) -> Verdict:
                 logs[msg.src, epoch] = body.get("records", ())
         elif msg.kind == "flushed" and epoch == newest[msg.dst]:
             committed.update(logs.get((msg.dst, epoch), ())[: body.get("lsn", 0)])
-    return Verdict(CONFIRMED, "ok", _TEXT["ok-every-acknowledged-or"])
+    return Verdict(CONFIRMED, "ok", "Every acknowledged or returned value was committed.")

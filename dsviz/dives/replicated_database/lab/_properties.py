@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.replicated_database.lab import _invariants as invariants
 from dsviz.dives.replicated_database.lab import _search_properties as search
 from dsviz.dives.replicated_database.lab import _step_properties as steps
@@ -14,8 +13,6 @@ from dsviz.grading.kit import (
     promises,
 )
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 ANSWERED = "every read is answered"
 
@@ -37,7 +34,7 @@ def reads_are_new(trace: Trace) -> Verdict:
                 said = f"{op.value} was acknowledged at {op.return_ms:,.0f} ms, but was "
                 said += f"missing from the read at {read.return_ms:,.0f} ms"
                 return promises.broken(name, trace, said, op, read, label=label)
-    return Verdict(name, "ok", _TEXT["ok-no-read-stale"], label=label)
+    return Verdict(name, "ok", "No read was stale.", label=label)
 
 
 INVARIANTS = (
@@ -49,29 +46,33 @@ INVARIANTS = (
 )
 JUDGED = (*promises.log(WITHIN), *INVARIANTS, reads_are_new)
 RULES = {
-    "saved first": Rule(1, _TEXT["rule-1-saved-first"]),
-    invariants.TRUE: Rule(1, _TEXT["rule-1-follower-confirms-only"]),
-    invariants.REMEMBERED: Rule(1, _TEXT["rule-1-server-remembers-log"]),
-    steps.KEEPS_WAL: Rule(1, _TEXT["rule-1-server-wal-announced"]),
-    steps.KEEPS_EPOCH: Rule(1, _TEXT["rule-1-server-keeps-epoch"]),
-    steps.TRUE_VOTE: Rule(1, _TEXT["rule-1-vote-describes-voter"]),
-    steps.RIGHT_LSN: Rule(1, _TEXT["rule-1-write-acknowledged-lsn"]),
+    "saved first": Rule(1, "If the power fails just after this message, what is on the disk?"),
+    invariants.TRUE: Rule(1, "Which of these records came from the primary of this epoch?"),
+    invariants.REMEMBERED: Rule(1, "When did its WAL or WAL epoch change, and was that saved?"),
+    steps.KEEPS_WAL: Rule(1, "Were the WAL and its wal_epoch both up to date, saved, and kept?"),
+    steps.KEEPS_EPOCH: Rule(1, "Did it adopt that epoch, and save it, before it sent the message?"),
+    steps.TRUE_VOTE: Rule(1, "Which of the voter's two epochs says where its WAL came from?"),
+    steps.RIGHT_LSN: Rule(
+        1, "The first record has LSN 1. Which LSN does this write's record have?"
+    ),
     "no record twice": Rule(2),
-    invariants.CONFIRMED: Rule(3, _TEXT["rule-3-only-safe-writes"]),
+    invariants.CONFIRMED: Rule(3, "Had a standby confirmed this record, in the current epoch?"),
     "goes on": Rule(4),
     ANSWERED: Rule(4),
     steps.ALL_ANSWERED: Rule(4),
-    steps.WAL_ANSWERED: Rule(4, _TEXT["rule-4-standby-answers-primary"]),
+    steps.WAL_ANSWERED: Rule(4, "Which reply does this message need, and with which fields?"),
     "acked records survive": Rule(5),
-    search.COMPLETE: Rule(5, _TEXT["rule-5-new-primary-every"]),
+    search.COMPLETE: Rule(5, "Which of the two WALs did the candidate keep, and why?"),
     "what was read stays": Rule(5),
     "failed means absent": Rule(5),
-    invariants.ONE_LEADER: Rule(6, _TEXT["rule-6-most-one-leader"]),
-    invariants.PROMISED: Rule(6, _TEXT["rule-6-older-epoch-not"]),
-    steps.ELECTED: Rule(6, _TEXT["rule-6-primary-vote-epoch"]),
-    search.ONE_VOTE: Rule(6, _TEXT["rule-6-server-votes-once"]),
+    invariants.ONE_LEADER: Rule(6, "Which vote did each of the two primaries count?"),
+    invariants.PROMISED: Rule(
+        6, "Which epoch had this server adopted, and did it still know that?"
+    ),
+    steps.ELECTED: Rule(6, "Does a candidate wait for a vote, and is that vote for its epoch?"),
+    search.ONE_VOTE: Rule(6, "Was this epoch newer than the one that the server had saved?"),
     "reads are new": Rule(7),
-    search.LEASED: Rule(7, _TEXT["rule-7-read-needs-lease"]),
+    search.LEASED: Rule(7, "When were the heartbeats sent that two different monitors granted?"),
     "no errors": Rule(8),
     "comes to rest": Rule(8),
 }

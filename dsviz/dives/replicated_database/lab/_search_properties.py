@@ -10,7 +10,6 @@ from typing import Any
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import Step, steps
 from dsviz.dives.replicated_database.lab import _invariants as invariants
 from dsviz.dives.replicated_database.lab._cluster import LEASE, WITHIN
@@ -22,7 +21,6 @@ from dsviz.dives.replicated_database.lab._step_properties import (
 )
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 COMPLETE = "a new primary has every committed record"
 ONE_VOTE = "a server votes once in each epoch"
 LEASED = "a read needs a lease"
@@ -75,7 +73,7 @@ def wals_agree(trace: Trace) -> Verdict:
             return _violated(
                 invariants.CONFIRMED, step, did, "only confirmed records are committed"
             )
-    return Verdict(COMPLETE, "ok", _TEXT["ok-every-primary-committed"])
+    return Verdict(COMPLETE, "ok", "Every primary had the committed records.")
 
 
 def votes_once(trace: Trace) -> Verdict:
@@ -88,7 +86,7 @@ def votes_once(trace: Trace) -> Verdict:
             return _violated(
                 ONE_VOTE, step, f"supported both {first} and {candidate} in epoch {epoch}"
             )
-    return Verdict(ONE_VOTE, "ok", _TEXT["ok-no-server-supported"])
+    return Verdict(ONE_VOTE, "ok", "No server supported two candidates in one epoch.")
 
 
 def answers_are_fresh(trace: Trace) -> Verdict:
@@ -109,7 +107,7 @@ def answers_are_fresh(trace: Trace) -> Verdict:
                         did = f"answered a read from {request.time:,.0f} ms without {value}, "
                         did += f"which was acknowledged at {at:,.0f} ms"
                         return _violated(FRESH, step, did, "reads are fresh")
-    return Verdict(FRESH, "ok", _TEXT["ok-no-read-stale"], label="reads are fresh")
+    return Verdict(FRESH, "ok", "No read was stale.", label="reads are fresh")
 
 
 def reads_have_a_lease(trace: Trace) -> Verdict:
@@ -130,12 +128,12 @@ def reads_have_a_lease(trace: Trace) -> Verdict:
         if step.cause in unleased and step.msg.re == unleased[step.cause].id:
             did = "answered a read, although fewer than two monitors had granted it a heartbeat "
             return _violated(LEASED, step, f"{did}that was sent in the last {LEASE} ms")
-    return Verdict(LEASED, "ok", _TEXT["ok-no-read-answered"])
+    return Verdict(LEASED, "ok", "No read was answered without a lease.")
 
 
 def recovers(trace: Trace) -> Verdict:
     """Check that every request is answered, unless overlapping delays left too little time."""
     late = (row.time for row in trace if row.what == "deliver" and row.time - row.info > 20)
     if max([last_fault(trace), *late]) + WITHIN > trace.duration:
-        return Verdict(ALL_ANSWERED, "undecided", _TEXT["failed-run-ended-too"])
+        return Verdict(ALL_ANSWERED, "undecided", "The run ended too soon after its last fault.")
     return all_are_answered(trace)

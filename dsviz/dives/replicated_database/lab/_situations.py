@@ -56,34 +56,26 @@ def late_request(at: float) -> list[Fault]:
 RUNS = Setting(partial(cluster, "Database"), JUDGED, ("Database",))
 STORES = Setting(partial(cluster, "Database"), JUDGED[:-1], ("Database",))
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 COPIES = (
     CALM,
-    Situation(
-        _TEXT["run-standby-cut-off"],
-        _TEXT["standby-cut-off-while"],
-        lambda at: [Cut("a", "c", at, 120)],
-    ),
+    Situation(*_TEXT.situation("standby-cut-off-for-while"), lambda at: [Cut("a", "c", at, 120)]),
 )
 KEPT = (
     Situation(
-        _TEXT["run-acknowledgments-lost"],
-        _TEXT["acknowledgments-lost"],
+        *_TEXT.situation("acknowledgments-lost"),
         lambda at: [Cut(server, "app", at, 100) for server in SERVERS],
     ),
     Situation(
-        _TEXT["run-primary-cut-off"],
-        _TEXT["primary-cut-off-then-crashes"],
+        *_TEXT.situation("primary-cut-off-and-then-crashes"),
         lambda at: [Cut("a", "b", at, 60), Cut("a", "c", at, 60), Crash("a", at + 60)],
     ),
     Situation(
-        _TEXT["run-standby-behind-first"],
-        _TEXT["standby-behind-first-candidate"],
+        *_TEXT.situation("standby-behind-first-candidate"),
         lambda at: [Cut("a", "b", at, 90), Crash("a", at + 90)],
     ),
     Situation(
-        _TEXT["run-standby-loses-power"],
-        _TEXT["standby-loses-power-primary-crashes"],
+        *_TEXT.situation("standby-power-loss-and-failover"),
         lambda at: [
             Cut("a", "c", at, 100),
             Crash("a", at + 70),
@@ -92,8 +84,7 @@ KEPT = (
         ],
     ),
     Situation(
-        _TEXT["run-wal-message-delayed"],
-        _TEXT["wal-message-delayed-primary-crashes"],
+        *_TEXT.situation("late-wal-and-failover"),
         lambda at, later: [
             Cut("a", "c", at, 100),
             Delay(60, "a", "b", at + later, 10),
@@ -102,18 +93,15 @@ KEPT = (
         after=(0, 10),
     ),
     Situation(
-        _TEXT["run-isolated-primary-appended"],
-        _TEXT["isolated-primary-appended-writes"],
+        *_TEXT.situation("isolated-primary-appended-writes"),
         lambda at: [*alone(at, 250), Crash("b", at + 250)],
     ),
     Situation(
-        _TEXT["run-old-primary-returns"],
-        _TEXT["old-primary-returns-only-standby"],
+        *_TEXT.situation("old-primary-as-standby"),
         lambda at: [*alone(at, 250), Cut("b", "c", at + 250, 80), Crash("b", at + 330)],
     ),
     Situation(
-        _TEXT["run-primary-restarts-only"],
-        _TEXT["primary-restarts-only-standby-behind"],
+        *_TEXT.situation("restart-with-standby-behind"),
         lambda at: [
             Cut("a", "c", at, 90),
             Crash("a", at + 90),
@@ -122,8 +110,7 @@ KEPT = (
         ],
     ),
     Situation(
-        _TEXT["run-two-candidates-use"],
-        _TEXT["two-candidates-use-same-epoch"],
+        *_TEXT.situation("two-candidates-use-same-epoch"),
         lambda at: [
             Partition(("a",), ("b",), 0, at + 50),
             Delay(40, "c", "a", 0, 40),
@@ -131,8 +118,7 @@ KEPT = (
         ],
     ),
     Situation(
-        _TEXT["run-old-primary-resumes"],
-        _TEXT["old-primary-resumes-during-election"],
+        *_TEXT.situation("primary-resumes-in-election"),
         lambda at, later: [
             Pause("a", at, later),
             Cut("b", "a", at, 300),
@@ -144,24 +130,16 @@ KEPT = (
 )
 READS = (
     Situation(
-        _TEXT["run-primary-pauses"],
-        _TEXT["primary-pauses"],
+        *_TEXT.situation("primary-pauses"),
         lambda at, later: [Pause("a", at, later)],
         after=(110, 140, 200),
     ),
+    Situation(*_TEXT.situation("primary-isolated-with-reader"), with_a_reader),
     Situation(
-        _TEXT["run-primary-isolated-reader"],
-        _TEXT["primary-isolated-reader"],
-        with_a_reader,
+        *_TEXT.situation("monitor-reaches-old-primary"), lambda at: with_a_reader(at, ("m2", "m3"))
     ),
     Situation(
-        "one monitor still reaches the old primary",
-        _TEXT["one-monitor-still-reaches-old"],
-        lambda at: with_a_reader(at, ("m2", "m3")),
-    ),
-    Situation(
-        "the monitors' replies are delayed",
-        _TEXT["monitors-replies-delayed"],
+        *_TEXT.situation("monitors-replies-delayed"),
         lambda at: [
             *(Delay(150, monitor, "a", at - 40, 40) for monitor in MONITORS),
             *(Cut("a", monitor, at, 300) for monitor in MONITORS),
@@ -169,15 +147,13 @@ READS = (
         ],
     ),
     Situation(
-        _TEXT["run-new-primary-standby"],
-        _TEXT["new-primary-standby-slow-reply"],
+        *_TEXT.situation("slow-standby-after-failover"),
         lambda at, later: [Crash("a", at + later), Delay(40, "c", "b", at + 100, 200)],
         after=(0, 5, 10, 15, 20),
     ),
 )
 STALE = Situation(
-    _TEXT["run-replies-from-earlier"],
-    _TEXT["stale"],
+    *_TEXT.situation("stale"),
     lambda at, later: [
         *(Delay(later, follower, "a", at - 60, 60) for follower in SERVERS[1:]),
         Crash("a", at),
@@ -187,8 +163,7 @@ STALE = Situation(
     after=(150, 180),
 )
 FORGETS = Situation(
-    _TEXT["run-new-primary-loses"],
-    _TEXT["forgets"],
+    *_TEXT.situation("forgets"),
     lambda at: [
         *(Partition((writer,), SERVERS, at, 380) for writer in ("app", "atm")),
         Crash("a", at),
@@ -198,8 +173,7 @@ FORGETS = Situation(
     ],
 )
 _LATE_PROMISE = Situation(
-    _TEXT["run-vote-from-earlier"],
-    _TEXT["late-promise"],
+    *_TEXT.situation("late-promise"),
     lambda at: [
         Delay(at + 150, "b", "a", 0, 15),  # arrives when a is a candidate again
         Partition(("a",), ("b", "c"), 15, at - 15),  # b is elected, and a misses its writes
@@ -208,18 +182,11 @@ _LATE_PROMISE = Situation(
     ],
 )
 MISSED_ELECTION = Situation(
-    _TEXT["run-only-standby-missed"],
-    _TEXT["missed-election"],
-    lambda at: [Cut("a", "c", 0, 20), Crash("b", at)],
+    *_TEXT.situation("missed-election"), lambda at: [Cut("a", "c", 0, 20), Crash("b", at)]
 )
-LATE_REQUEST = Situation(
-    _TEXT["run-request-vote-from"],
-    _TEXT["late-request"],
-    late_request,
-)
+LATE_REQUEST = Situation(*_TEXT.situation("late-request"), late_request)
 WRITTEN_SINCE = Situation(
-    _TEXT["run-another-client-written"],
-    _TEXT["written-since"],
+    *_TEXT.situation("written-since"),
     setting=replace(
         RUNS,
         cluster=lambda classes, seed, over: few_writes(
@@ -228,7 +195,7 @@ WRITTEN_SINCE = Situation(
     ),
 )
 FAILOVER = Situation(
-    _TEXT["run-primary-crashes-restarts"], "", lambda at: [Crash("a", at), Restart("a", at + 170)]
+    _TEXT.name("failover"), "", lambda at: [Crash("a", at), Restart("a", at + 170)]
 )
 #: The adversary reads untranslated traces, so it also needs the names of version 1.
 _AIMED_AT = (*invariants.PROTOCOL, "append", "have", "how_far", "so_far")
@@ -259,7 +226,7 @@ SAFE = situations(
     _LATE_PROMISE,
     MISSED_ELECTION,
     LATE_REQUEST,
-    label=_TEXT["label-acknowledged-writes-survive"],
+    label="acknowledged writes survive",
 )
 FRESH = situations(
     RUNS, "reads are new", 2, *COPIES[1:], *READS, AIMED, WRITTEN_SINCE, label="reads are fresh"
@@ -271,5 +238,5 @@ HIDDEN = hidden(
     SAFE,
     FRESH,
     last=DAY,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds",
 )

@@ -9,12 +9,10 @@ from collections.abc import Iterator
 from typing import Any
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import Step, steps
 from dsviz.grading.kit import promises
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 KEEPS_WAL = "a server has the WAL that it announced"
 KEEPS_EPOCH = "a server keeps its epoch"
 TRUE_VOTE = "a vote describes the voter's WAL"
@@ -54,7 +52,7 @@ def keeps_what_it_announced(trace: Trace) -> Verdict:
             break
     if found:
         return min(found, key=lambda one: one[0])[1]
-    return Verdict(KEEPS_WAL, "ok", _TEXT["ok-every-server-kept"])
+    return Verdict(KEEPS_WAL, "ok", "Every server kept what it had announced.")
 
 
 def votes_are_true(trace: Trace) -> Verdict:
@@ -71,7 +69,7 @@ def votes_are_true(trace: Trace) -> Verdict:
         else:
             continue
         return Verdict(TRUE_VOTE, "violated", said, time, (cause,))
-    return Verdict(TRUE_VOTE, "ok", _TEXT["ok-every-vote-described"])
+    return Verdict(TRUE_VOTE, "ok", "Every vote described the voter's WAL.")
 
 
 def primaries_are_elected(trace: Trace) -> Verdict:
@@ -85,7 +83,7 @@ def primaries_are_elected(trace: Trace) -> Verdict:
             said = f"{msg.src} acted as the primary of epoch {epoch} at {time:,.0f} ms, "
             said += "but had received no vote for that epoch"
             return Verdict(ELECTED, "violated", said, time, (cause,))
-    return Verdict(ELECTED, "ok", _TEXT["ok-every-primary-vote"])
+    return Verdict(ELECTED, "ok", "Every primary had a vote.")
 
 
 def standbys_answer(trace: Trace) -> Verdict:
@@ -110,7 +108,7 @@ def standbys_answer(trace: Trace) -> Verdict:
             fields = ", ".join(f"{name}={value}" for name, value in reply.body.items())
             said += f"replied “{reply.kind}” with {fields or 'no fields'}"
         return Verdict(WAL_ANSWERED, "violated", said, time, (seq,))
-    return Verdict(WAL_ANSWERED, "ok", _TEXT["ok-every-wal-confirmed"])
+    return Verdict(WAL_ANSWERED, "ok", "Every WAL was confirmed or fenced.")
 
 
 def lsns_are_right(trace: Trace) -> Verdict:
@@ -128,7 +126,7 @@ def lsns_are_right(trace: Trace) -> Verdict:
         else:
             continue
         return Verdict(RIGHT_LSN, "violated", said, time, (cause,))
-    return Verdict(RIGHT_LSN, "ok", _TEXT["ok-every-write-acknowledged"])
+    return Verdict(RIGHT_LSN, "ok", "Every write was acknowledged with its LSN.")
 
 
 def all_are_answered(trace: Trace) -> Verdict:
@@ -138,7 +136,7 @@ def all_are_answered(trace: Trace) -> Verdict:
             what = op.value if op.f == "write" else "a read"
             said = f"{op.process} sent {what} at {op.call_ms:,.0f} ms, but never got an ok"
             return promises.broken(ALL_ANSWERED, trace, said, op)
-    return Verdict(ALL_ANSWERED, "ok", _TEXT["ok-every-request-answered"])
+    return Verdict(ALL_ANSWERED, "ok", "Every request was answered.")
 
 
 def writes_are_prompt(trace: Trace) -> Verdict:
@@ -149,7 +147,7 @@ def writes_are_prompt(trace: Trace) -> Verdict:
             said = f"{op.value} was acknowledged only after {waited:,.0f} ms, "
             said += "although a standby had confirmed it much earlier"
             return promises.broken(ALL_ANSWERED, trace, said, op)
-    return Verdict(ALL_ANSWERED, "ok", _TEXT["ok-every-write-acknowledged-promptly"])
+    return Verdict(ALL_ANSWERED, "ok", "Every write was acknowledged promptly.")
 
 
 def commits_are_remembered(trace: Trace) -> Verdict:
@@ -163,7 +161,7 @@ def commits_are_remembered(trace: Trace) -> Verdict:
             said = f"the {op.f} from {op.call_ms:,.0f} ms waited for {waited:,.0f} ms, although "
             said += "the server had already learned that its LSN was committed"
             return promises.broken(REMEMBERS_COMMITS, trace, said, op)
-    return Verdict(REMEMBERS_COMMITS, "ok", _TEXT["ok-no-request-waited"])
+    return Verdict(REMEMBERS_COMMITS, "ok", "No request waited for a known commit.")
 
 
 def _with_states(trace: Trace, *kinds: str) -> Iterator[tuple[Step, list[tuple[float, State]]]]:

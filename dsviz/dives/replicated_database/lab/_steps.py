@@ -87,15 +87,15 @@ ELECTING = (keeps_its_word, votes_are_true, *COPYING[1:], primaries_are_elected,
 SURVIVING = (_SURVIVE, *(one for one in ELECTING if one is not _SURVIVE))
 READING = (reveals_only_what_is_safe, reads_are_new, promises.what_was_read_stays, *WRITING)
 
-THREE_WRITES = _small(_TEXT["run-no-faults"], 170, app=(25, 65, 85))
+THREE_WRITES = _small(_TEXT.name("three-writes"), 170, app=(25, 65, 85))
 POWER_FAILS = _small(
-    _TEXT["run-primary-loses-power"], 230, PowerLoss("a", 65), Restart("a", 70), app=(45,)
+    _TEXT.name("power-fails"), 230, PowerLoss("a", 65), Restart("a", 70), app=(45,)
 )
 RETRIES = (
-    _small(_TEXT["run-acknowledgment-lost"], 170, Cut("a", "app", 45, 10), app=(45, 85)),
-    _small(_TEXT["run-earlier-write-retried"], 170, Cut("a", "app", 25, 10), app=(25, 45)),
+    _small(_TEXT.name("acknowledgment-lost"), 170, Cut("a", "app", 45, 10), app=(45, 85)),
+    _small(_TEXT.name("earlier-write-retried"), 170, Cut("a", "app", 25, 10), app=(25, 45)),
     _small(
-        _TEXT["run-primary-restarts-before"],
+        _TEXT.name("primary-restarts-before-retry"),
         290,
         Cut("a", "app", 45, 25),
         Crash("a", 65),
@@ -104,20 +104,20 @@ RETRIES = (
     ),
 )
 STANDBY_RESTARTS = _small(
-    _TEXT["run-standby-loses-power-2"], 170, PowerLoss("b", 85), Restart("b", 86), app=(45,)
+    _TEXT.name("standby-restarts"), 170, PowerLoss("b", 85), Restart("b", 86), app=(45,)
 )
 UNREPLICATED = (
-    _small(_TEXT["run-standbys-do-not"], 180, *_cut_off_standbys(40, 60), app=(45,)),
-    _small(_TEXT["run-one-standby-down"], 170, Crash("c", 25), app=(45, 85)),
+    _small(_TEXT.name("standbys-do-not-receive-write"), 180, *_cut_off_standbys(40, 60), app=(45,)),
+    _small(_TEXT.name("one-standby-down"), 170, Crash("c", 25), app=(45, 85)),
     _small(
-        _TEXT["run-standbys-replies-delayed"],
+        _TEXT.name("standbys-replies-delayed"),
         180,
         *(Delay(30, standby, "a", 40, 60) for standby in SERVERS[1:]),
         app=(45, 65),
     ),
 )
 LATE_FLUSHED = _small(
-    _TEXT["run-late-flushed-arrives"],
+    _TEXT.name("late-flushed"),
     230,
     Delay(45, "c", "a", 68, 5),
     Cut("a", "c", 75, 85),
@@ -125,18 +125,14 @@ LATE_FLUSHED = _small(
     Cut("a", "app", 105, 14),
     app=(65, 105),
 )
-PRIMARY_CRASHES = _small(_TEXT["run-primary-crashes"], 340, Crash("a", 85), app=(45, 250))
+PRIMARY_CRASHES = _small(_TEXT.name("primary-crashes"), 340, Crash("a", 85), app=(45, 250))
 ELECTIONS = (
     PRIMARY_CRASHES,
     _small(
-        _TEXT["run-new-primary-loses"],
-        260,
-        PowerLoss("a", 25),
-        Restart("a", 30),
-        app=(185,),
+        _TEXT.name("new-primary-loses-power"), 260, PowerLoss("a", 25), Restart("a", 30), app=(185,)
     ),
     _small(
-        _TEXT["run-all-servers-lose"],
+        _TEXT.name("power-loss-in-election"),
         200,
         *(Cut(voter, "a", 0, 20) for voter in SERVERS[1:]),
         *(PowerLoss(server, 20) for server in SERVERS),
@@ -149,7 +145,7 @@ BEHIND = tuple(
     for who, node in (("candidate", "b"), ("voter", "c"))
 )
 LATE_WAL = _small(
-    _TEXT["run-wal-message-delayed"],
+    _TEXT.name("late-wal"),
     310,
     Cut("a", "c", 62, 30),
     Delay(30, "a", "b", 62, 16),
@@ -157,7 +153,7 @@ LATE_WAL = _small(
     app=(45, 78),
 )
 LONGER_WAL = _small(
-    _TEXT["run-old-primary-returns-longer"],
+    _TEXT.name("longer-wal"),
     370,
     *_cut_off_standbys(85, 30),
     Crash("a", 105),
@@ -167,7 +163,7 @@ LONGER_WAL = _small(
 )
 OLD_PRIMARY = (
     _small(
-        _TEXT["run-old-primary-reaches"],
+        _TEXT.name("old-primary-reaches-standby"),
         360,
         Partition("a", ("b", "app", "reader", *MONITORS), 85, 275),
         Partition("a", "c", 85, 190),
@@ -175,7 +171,7 @@ OLD_PRIMARY = (
         atm=(95,),
     ),
     _small(
-        _TEXT["run-old-wal-arrives"],
+        _TEXT.name("old-wal-after-vote"),
         340,
         Delay(150, "a", "c", 62, 16),
         Crash("a", 85),
@@ -183,12 +179,14 @@ OLD_PRIMARY = (
         app=(45, 265),
     ),
 )
-NEWER_WAL = _small(_TEXT["run-standby-missed-election"], 130, Cut("a", "c", 0, 20), app=(45,))
+NEWER_WAL = _small(_TEXT.name("newer-wal"), 130, Cut("a", "c", 0, 20), app=(45,))
 _RETURNS = (Partition("a", ("b", "c", "app", *MONITORS), 85, 190), Crash("b", 270))
 DIVERGED = (
-    _small(_TEXT["run-candidate-wal-longer"], 480, *_RETURNS, app=(45, 250), atm=(95, 105)),
     _small(
-        _TEXT["run-voter-wal-longer"],
+        _TEXT.name("candidate-wal-longer-but-older"), 480, *_RETURNS, app=(45, 250), atm=(95, 105)
+    ),
+    _small(
+        _TEXT.name("voter-wal-longer-but-older"),
         530,
         *_RETURNS,
         *(Cut(monitor, "a", 275, 200) for monitor in MONITORS),
@@ -197,15 +195,11 @@ DIVERGED = (
     ),
 )
 RIVALS = _small(
-    _TEXT["run-two-candidates-use"],
-    220,
-    Partition("a", "b", 0, 110),
-    Delay(40, "c", "a", 0, 20),
-    app=(145,),
+    _TEXT.name("rivals"), 220, Partition("a", "b", 0, 110), Delay(40, "c", "a", 0, 20), app=(145,)
 )
 OLD_REQUEST = _small(LATE_REQUEST.name, 360, *late_request(85), app=(65,))
 LATE_VOTE = _small(
-    _TEXT["run-vote-from-earlier"],
+    _TEXT.name("late-vote"),
     390,
     Delay(310, "c", "a", 0, 14),
     Partition("a", ("b", "c", *MONITORS), 85, 175),
@@ -213,9 +207,11 @@ LATE_VOTE = _small(
 )
 _ONLY_C = Partition("app", ("a", "b"), 90, 150)
 OWN_READS = (
-    _small(_TEXT["run-standby-lags"], 240, Cut("a", "c", 65, 60), _ONLY_C, app=(45, 75), own=(95,)),
     _small(
-        _TEXT["run-standby-record-but"],
+        _TEXT.name("standby-lags"), 240, Cut("a", "c", 65, 60), _ONLY_C, app=(45, 75), own=(95,)
+    ),
+    _small(
+        _TEXT.name("standby-misses-commit"),
         240,
         Cut("a", "c", 84, 40),
         _ONLY_C,
@@ -223,7 +219,7 @@ OWN_READS = (
         own=(95,),
     ),
     _small(
-        _TEXT["run-standby-uncommitted-record"],
+        _TEXT.name("standby-uncommitted-record"),
         240,
         *(Cut(standby, "a", 65, 60) for standby in SERVERS[1:]),
         _ONLY_C,
@@ -233,7 +229,7 @@ OWN_READS = (
     ),
 )
 LATE_COMMIT_LSN = _small(
-    _TEXT["run-late-wal-message"],
+    _TEXT.name("late-commit-lsn"),
     240,
     Delay(60, "a", "c", 47, 3),
     Delay(60, "a", "c", 95, 60),
@@ -243,7 +239,7 @@ LATE_COMMIT_LSN = _small(
 )
 LATEST_READS = (
     _small(
-        _TEXT["run-write-reaches-no"],
+        _TEXT.name("unreplicated-write"),
         350,
         *_cut_off_standbys(65, 40),
         Crash("a", 105),
@@ -252,7 +248,7 @@ LATEST_READS = (
         reads=(85,),
     ),
     _small(
-        _TEXT["run-new-primary-does"],
+        _TEXT.name("new-primary-misses-commit"),
         340,
         Crash("a", 87),
         Delay(20, "c", "b", 200, 80),
@@ -277,87 +273,36 @@ LEASES = (
         *(Delay(150, monitor, "a", 62, 20) for monitor in MONITORS),
         *(Cut("a", monitor, 85, 215) for monitor in MONITORS),
     ),
-    _small(_TEXT["run-one-monitor-down"], 290, Crash("m1", 25), app=(45, 205)),
+    _small(_TEXT.name("one-monitor-down"), 290, Crash("m1", 25), app=(45, 205)),
 )
 
-_COMMIT = _TEXT["commit"]
-_CURRENT = _TEXT["current"]
+_COMMIT = _TEXT.hint("commit")
+_CURRENT = _TEXT.hint("current-epoch")
 
 CHECKS = (
+    _step("write", "Primary", _TEXT.hint("step-write"), WRITING, THREE_WRITES, POWER_FAILS),
+    _step("retry", "Deduplicator", _TEXT.hint("step-retry"), WRITING, *RETRIES),
     _step(
-        "write",
-        "Primary",
-        _TEXT["no-faults"],
-        WRITING,
-        THREE_WRITES,
-        POWER_FAILS,
-    ),
-    _step(
-        "retry",
-        "Deduplicator",
-        _TEXT["acknowledgment-lost"],
-        WRITING,
-        *RETRIES,
-    ),
-    _step(
-        "standby",
-        "Standby",
-        _TEXT["no-faults-2"],
-        COPYING,
-        THREE_WRITES,
-        STANDBY_RESTARTS,
+        "standby", "Standby", _TEXT.hint("step-standby"), COPYING, THREE_WRITES, STANDBY_RESTARTS
     ),
     _step("commit", "SyncPrimary", _COMMIT, COMMITTING, *UNREPLICATED),
     _step("commit", "SyncPrimary", _COMMIT, (*COMMITTING, writes_are_prompt), THREE_WRITES),
     _step(
-        "commit",
-        "SyncPrimary",
-        _TEXT["late-flushed-arrives-just-before"],
-        (commits_are_remembered,),
-        LATE_FLUSHED,
+        "commit", "SyncPrimary", _TEXT.hint("step-commit"), (commits_are_remembered,), LATE_FLUSHED
     ),
+    _step("elect", "Candidate", _TEXT.hint("step-elect"), ELECTING, *ELECTIONS),
+    _step("catch-up", "CaughtUpCandidate", _TEXT.hint("step-catch-up"), SURVIVING, *BEHIND),
     _step(
-        "elect",
-        "Candidate",
-        _TEXT["primary-crashes"],
-        ELECTING,
-        *ELECTIONS,
+        "late-wal", "CarefulStandby", _TEXT.hint("step-late-wal"), SURVIVING, LATE_WAL, LONGER_WAL
     ),
+    _step("fence", "FencingStandby", _TEXT.hint("step-fence"), SURVIVING, *OLD_PRIMARY, NEWER_WAL),
     _step(
-        "catch-up",
-        "CaughtUpCandidate",
-        _TEXT["candidate-behind"],
-        SURVIVING,
-        *BEHIND,
-    ),
-    _step(
-        "late-wal",
-        "CarefulStandby",
-        _TEXT["wal-message-delayed-primary-crashes-2"],
-        SURVIVING,
-        LATE_WAL,
-        LONGER_WAL,
-    ),
-    _step(
-        "fence",
-        "FencingStandby",
-        _TEXT["old-primary-reaches-standby"],
-        SURVIVING,
-        *OLD_PRIMARY,
-        NEWER_WAL,
-    ),
-    _step(
-        "newest-wal",
-        "EpochCandidate",
-        _TEXT["candidate-wal-longer-but-older"],
-        SURVIVING,
-        *DIVERGED,
-        *BEHIND,
+        "newest-wal", "EpochCandidate", _TEXT.hint("step-newest-wal"), SURVIVING, *DIVERGED, *BEHIND
     ),
     _step(
         "vote-once",
         "Voter",
-        _TEXT["two-candidates-use-same-epoch-2"],
+        _TEXT.hint("step-vote-once"),
         ELECTING,
         RIVALS,
         PRIMARY_CRASHES,
@@ -375,7 +320,7 @@ CHECKS = (
     _step(
         "own-writes",
         "ReadReplica",
-        _TEXT["standby-lags"],
+        _TEXT.hint("step-own-writes"),
         READING,
         *OWN_READS,
         WRITTEN_SINCE,
@@ -383,22 +328,10 @@ CHECKS = (
     _step(
         "own-writes",
         "ReadReplica",
-        _TEXT["late-wal-message-older-commit"],
+        _TEXT.hint("commit-lsn-only-grows"),
         (commits_are_remembered,),
         LATE_COMMIT_LSN,
     ),
-    _step(
-        "latest",
-        "ReadablePrimary",
-        _TEXT["write-reaches-no-standby-primary"],
-        READING,
-        *LATEST_READS,
-    ),
-    _step(
-        "lease",
-        "Database",
-        _TEXT["primary-cut-off-reader"],
-        READING,
-        *LEASES,
-    ),
+    _step("latest", "ReadablePrimary", _TEXT.hint("step-latest"), READING, *LATEST_READS),
+    _step("lease", "Database", _TEXT.hint("step-lease"), READING, *LEASES),
 )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.dives.sharded_store.lab._cluster import few_requests
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
@@ -12,15 +12,12 @@ from dsviz.narration import answered, fault, in_flight, shows
 from dsviz.sim.faults import Crash
 from dsviz.sim.scenario import Scenario
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _move_and_failover(classes: Classes) -> Scenario:
     run = few_requests(classes, 5000, web=(250, 2500), reads=(650,), move=800)
-    return replace(
-        run, name=_TEXT["run-finished-shard"], faults=(Crash("a1", 2400), Crash("a2", 2400))
-    )
+    return replace(run, name="The finished shard", faults=(Crash("a1", 2400), Crash("a2", 2400)))
 
 
 def _increments(classes: Classes) -> Scenario:

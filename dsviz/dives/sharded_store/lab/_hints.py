@@ -9,14 +9,6 @@ from dsviz.grading.lab import Hint
 _TEXT = feedback_text(__file__)
 
 HINTS = (
-    Hint(
-        "counted",
-        _TEXT["counted"],
-        counted,
-    ),
-    Hint(
-        "told twice",
-        _TEXT["told-twice"],
-        told_twice,
-    ),
+    Hint("counted", _TEXT.hint("counted-members"), counted),
+    Hint("told twice", _TEXT.hint("told-twice"), told_twice),
 )

@@ -8,12 +8,10 @@ from dataclasses import dataclass, field
 from math import inf
 
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import steps
 from dsviz.sim.faults import ClockDrift
 from dsviz.trace import Message, Trace
 
-_TEXT = feedback_text(__file__)
 LEASE, MARGIN = 2000, 600  # as the notebook gives them
 FIRST = ("a1", "a2", "b1", "b2", "c1")
 SURE = "a read needs a lease or a confirmation"
@@ -57,7 +55,7 @@ class Changes:
         return [frozenset(FIRST), *settled]
 
 
-@labeled(_TEXT["label-membership-changes-safe"])
+@labeled("membership changes are safe")
 def moves_step_by_step(trace: Trace) -> Verdict:
     """Check that each change is one server away from a safe one, and `ok` waits for the last."""
     changes, moves = Changes(), dict[int, Message]()
@@ -78,7 +76,7 @@ def moves_step_by_step(trace: Trace) -> Verdict:
                 said = f"{msg.src} confirmed the move at {time:,.0f} ms, before a majority knew "
                 said += f"that {move.new} has replaced {move.old}"
                 return Verdict(MOVED, "violated", said, time, (cause,))
-    return Verdict(MOVED, "ok", _TEXT["ok-members-changed-one"])
+    return Verdict(MOVED, "ok", "The members changed one at a time.")
 
 
 def adds_before_removing(trace: Trace) -> Verdict:
@@ -91,7 +89,7 @@ def adds_before_removing(trace: Trace) -> Verdict:
                 said = f"{msg.src} changed the members to {', '.join(sorted(members))} at "
                 said += f"{time:,.0f} ms, which are too few to survive the loss of any region"
                 return Verdict(ADDS_FIRST, "violated", said, time, (cause,))
-    return Verdict(ADDS_FIRST, "ok", _TEXT["ok-shard-always-least"])
+    return Verdict(ADDS_FIRST, "ok", "The shard always had at least five members.")
 
 
 def changes_are_sound(trace: Trace) -> Verdict:
@@ -114,7 +112,7 @@ def changes_are_sound(trace: Trace) -> Verdict:
             if new - stored:
                 said += f", although {min(new - stored)} had no log yet"
                 return Verdict(CAUGHT_UP, "violated", said, time, (cause,))
-    return Verdict(CAUGHT_UP, "ok", _TEXT["ok-new-server-log"])
+    return Verdict(CAUGHT_UP, "ok", "The new server had the log when it became a member.")
 
 
 def reads_are_sure(trace: Trace, lease: float = LEASE - MARGIN, latest: bool = False) -> Verdict:
@@ -149,4 +147,4 @@ def reads_are_sure(trace: Trace, lease: float = LEASE - MARGIN, latest: bool = F
                 said = f"{msg.src} answered a read at {time:,.0f} ms, although no majority of the "
                 said += f"replicas had confirmed anything that it sent since {since:,.0f} ms"
                 return Verdict(SURE, "violated", said, time, (cause,))
-    return Verdict(SURE, "ok", _TEXT["ok-majority-backed-every"])
+    return Verdict(SURE, "ok", "A majority backed every read.")

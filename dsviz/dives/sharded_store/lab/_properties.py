@@ -8,7 +8,6 @@ from typing import Any
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.dives.sharded_store.lab import _invariants as invariants
 from dsviz.dives.sharded_store.lab._cluster import BEGIN, SERVERS, WITHIN
 from dsviz.dives.sharded_store.lab._invariants import MEMBERSHIP, acknowledges
@@ -19,8 +18,6 @@ from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
 
-_TEXT = feedback_text(__file__)
-
 NEARBY = 20  # ms for a read in the region of the leader
 #: The balance of a placement: what is counted, among how many of each list, and the tolerance.
 BALANCE = (("has {} replicas", None, 1), ("leads {} shards", 1, 2))
@@ -28,7 +25,7 @@ BALANCE = (("has {} replicas", None, 1), ("leads {} shards", 1, 2))
 Balance = Sequence[tuple[str, int | None, int]]
 
 
-@labeled(_TEXT["label-replicas-spread-out"])
+@labeled("replicas are spread out")
 def copies_have_their_place(trace: Trace, balance: Balance = BALANCE) -> Verdict:
     """Check that each shard survives the loss of any region, and that the load is balanced."""
     name = "copies have their place"
@@ -43,7 +40,7 @@ def copies_have_their_place(trace: Trace, balance: Balance = BALANCE) -> Verdict
         if problem:
             said = f"{shards} shards, requested at {op.call_ms:,.0f} ms: {problem}"
             return broken(name, trace, said, op)
-    return Verdict(name, "ok", _TEXT["ok-replicas-spread-out"])
+    return Verdict(name, "ok", "The replicas are spread out.")
 
 
 def misplaced(shards: int, regions: Any, placed: Any, balance: Balance = BALANCE) -> str:
@@ -67,7 +64,7 @@ def misplaced(shards: int, regions: Any, placed: Any, balance: Balance = BALANCE
     return ""
 
 
-@labeled(_TEXT["label-counters-linearizable"])
+@labeled("counters are linearizable")
 def counts_are_right(trace: Trace, key: str | None = None) -> Verdict:
     """Check linearizability. Each increment returns its own value, so no search is needed."""
     name, history = "counts are right", [op for op in trace.history() if key in (None, op.key)]
@@ -99,7 +96,7 @@ def counts_are_right(trace: Trace, key: str | None = None) -> Verdict:
             said = f"{op.process}'s increment returned {op.result} at {op.return_ms:,.0f} ms, but "
             said += "a counter starts at 0, so its first increment returns 1"
             return broken(name, trace, said, op)
-    return Verdict(name, "ok", _TEXT["ok-counters-linearizable"])
+    return Verdict(name, "ok", "The counters were linearizable.")
 
 
 def goes_on(trace: Trace, settled: float = 0.0) -> Verdict:
@@ -112,11 +109,11 @@ def goes_on(trace: Trace, settled: float = 0.0) -> Verdict:
         if late and due <= trace.duration and not (op.f == "move" and gone.get(op.value[1])):
             said = f"{op.process}'s request at {op.call_ms:,.0f} ms had no response by "
             said += f"{due:,.0f} ms, although there was no fault after {since:,.0f} ms"
-            return broken(name, trace, said, op, label=_TEXT["label-requests-answered-time"])
-    return Verdict(name, "ok", _TEXT["ok-every-request-answered"])
+            return broken(name, trace, said, op, label="requests are answered in time")
+    return Verdict(name, "ok", "Every request was answered in time.")
 
 
-@labeled(_TEXT["label-reads-local"])
+@labeled("reads are local")
 def reads_are_near(trace: Trace) -> Verdict:
     """Check that a read from the leader's region waits for no other region."""
     name = "reads are near"
@@ -125,10 +122,10 @@ def reads_are_near(trace: Trace) -> Verdict:
         if op.f == "get" and took > NEARBY and (op.call_ms or 0.0) > BEGIN:
             said = f"{op.process}, in the leader's region, read at {op.call_ms:,.0f} ms and "
             return broken(name, trace, f"{said}waited {took:,.0f} ms", op)
-    return Verdict(name, "ok", _TEXT["ok-reads-local"])
+    return Verdict(name, "ok", "Reads were local.")
 
 
-@labeled(_TEXT["label-lease-lasts-as"])
+@labeled("the lease lasts as long as is safe")
 def lease_is_used(trace: Trace) -> Verdict:
     """Check that each read is answered, in a run that ends just before the longest safe lease."""
     name = "the lease is used"
@@ -137,7 +134,7 @@ def lease_is_used(trace: Trace) -> Verdict:
             said = f"{op.process}'s read at {op.call_ms:,.0f} ms was not answered, although no "
             said += "other leader could have been elected yet, even with the worst clock drift"
             return broken(name, trace, said, op)
-    return Verdict(name, "ok", _TEXT["ok-leader-answered-reads"])
+    return Verdict(name, "ok", "The leader answered reads for as long as that was safe.")
 
 
 def counted(trace: Trace, verdict: Verdict) -> str | None:
@@ -190,15 +187,21 @@ JUDGED = (
     invariants.moves_step_by_step,
 )
 RULES = {
-    "copies have their place": Rule(6, _TEXT["rule-6-copies-their-place"]),
+    "copies have their place": Rule(
+        6, "Count the replicas of each shard, in each region, and on each server."
+    ),
     "counts are right": Rule(1),
-    invariants.SURE: Rule(3, _TEXT["rule-3-read-needs-lease"]),
-    invariants.ONE_BY_ONE: Rule(5, _TEXT["rule-5-copies-change-one"]),
-    invariants.MOVED: Rule(5, _TEXT["rule-5-move-confirmed-only"]),
-    invariants.ADDS_FIRST: Rule(2, _TEXT["rule-2-shard-keeps-five"]),
-    invariants.CAUGHT_UP: Rule(2, _TEXT["rule-2-new-member-log"]),
+    invariants.SURE: Rule(
+        3, "Which servers count, which moment does each acknowledgment confirm, and for how long?"
+    ),
+    invariants.ONE_BY_ONE: Rule(5, "Could the old and the new members form separate majorities?"),
+    invariants.MOVED: Rule(
+        5, "If the leader dies now, can the next one still count the old server?"
+    ),
+    invariants.ADDS_FIRST: Rule(2, "Which of the two changes has to come first?"),
+    invariants.CAUGHT_UP: Rule(2, "Had the new server caught up when it became a member?"),
     "goes on": Rule(2),
-    "reads are near": Rule(4, _TEXT["rule-4-reads-near"], cost=True),
+    "reads are near": Rule(4, "Does the leader answer at once while it has a lease?", cost=True),
     "no errors": Rule(7),
     "comes to rest": Rule(7),
 }

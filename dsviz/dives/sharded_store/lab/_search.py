@@ -11,7 +11,6 @@ from functools import partial
 from random import Random
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import steps
 from dsviz.dives.sharded_store.lab import _invariants as invariants
 from dsviz.dives.sharded_store.lab._cluster import SERVERS, WITHIN, WORLD, App, Operator, placing
@@ -38,8 +37,6 @@ from dsviz.sim.faults import Crash, Fault, Partition, PowerLoss, Restart
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 KEYS = ("likes", "views")
 ELECTED, HEARTBEAT = 85, 400  # ms: when a1 becomes the leader, and its pace from then on
@@ -159,7 +156,7 @@ def leader_answers(trace: Trace) -> Verdict:
     sent = [(one.msg.term, one.time) for one in steps(trace, "append_entries") if one.sent]
     term, last = max(sent, default=(0, 0.0))
     if last < trace.duration - HEARTBEAT - 50:
-        return Verdict("goes on", "undecided", _TEXT["run-ended-without"])
+        return Verdict("goes on", "undecided", "The run ended without a leader.")
     elected = min(time for one, time in sent if one == term)
     delayed = (row.time for row in trace if row.what == "deliver" and row.time - row.info > 200)
     return goes_on(trace, max([elected, *delayed]))

@@ -40,94 +40,93 @@ def silent(at: float, hears: float) -> list[Fault]:
     return [*deaf, Partition(("a1",), OTHERS, at + hears, 3000 - hears)]
 
 
-MORE_SHARDS = Situation(_TEXT["run-more-more-shards"], _TEXT["more-shards"])
-CALM = Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["calm"])
+MORE_SHARDS = Situation(*_TEXT.situation("more-shards"))
+CALM = Situation(*_TEXT.situation("calm"))
+LEADER_CANNOT_REACH_OTHER_SERVERS = Situation(
+    *_TEXT.situation("leader-cannot-reach-other-servers"),
+    lambda at: [Partition(("a1",), OTHERS, at, 2700)],
+)
+REGION_CANNOT_REACH_OTHER_SERVERS = Situation(
+    *_TEXT.situation("region-cannot-reach-other-servers"),
+    lambda at: [Partition(("a1", "a2"), ("b1", "b2", "c1", "c2"), at, 2700)],
+)
+FOLLOWERS_RESPONSES_DELAYED = Situation(
+    *_TEXT.situation("followers-responses-delayed"),
+    lambda at: [
+        *(Delay(1300, server, "a1", at - 100, 300) for server in OTHERS),
+        *silent(at + 200, hears=1400),
+    ],
+)
+MESSAGES_GET_SLOWER_AND_SLOWER = Situation(
+    _TEXT.name("messages-get-slower-and-slower"),
+    _TEXT.hint("late-confirmation"),
+    lambda at: [Delay(800, at=at), Delay(100, at=at + 1500)],
+)
+RESPONSES_LOST = Situation(
+    *_TEXT.situation("responses-lost"), lambda at: [Cut("a1", "web", at, 400)]
+)
+REGION_FAILS = Situation(
+    *_TEXT.situation("region-fails"),
+    lambda at: [Cut("a1", "web", at, 400), PowerLoss(("a1", "a2"), at + 399)],
+)
+CLOCKS_RUN_AT_DIFFERENT_SPEEDS = Situation(
+    _TEXT.name("clocks-run-at-different-speeds"),
+    _TEXT.hint("lease-under-drift"),
+    lambda at: [
+        ClockDrift("a1", -150_000, at - 900),
+        *(ClockDrift(server, 150_000, at - 900) for server in OTHERS),
+        *silent(at, hears=150),
+    ],
+)
 STORED = (
     CALM,
+    RESPONSES_LOST,
+    REGION_FAILS,
     Situation(
-        _TEXT["run-responses-lost"],
-        _TEXT["responses-lost"],
-        lambda at: [Cut("a1", "web", at, 400)],
-    ),
-    Situation(
-        _TEXT["run-region-fails"],
-        _TEXT["region-fails"],
-        lambda at: [Cut("a1", "web", at, 400), PowerLoss(("a1", "a2"), at + 399)],
-    ),
-    Situation(
-        _TEXT["run-region-one-more"],
-        _TEXT["region-one-more-server-down"],
+        *_TEXT.situation("region-and-server-down"),
         lambda at: [PowerLoss(("a1", "a2"), at), Crash("b1", at + 50), Restart("b1", at + 900)],
     ),
-    Situation(
-        _TEXT["run-leader-can-t"],
-        _TEXT["leader-can-t-reach-other"],
-        lambda at: [Partition(("a1",), OTHERS, at, 2700)],
-    ),
-    Situation(
-        _TEXT["run-region-can-t"],
-        _TEXT["region-can-t-reach-other"],
-        lambda at: [Partition(("a1", "a2"), ("b1", "b2", "c1", "c2"), at, 2700)],
-    ),
-    Situation(
-        _TEXT["run-followers-responses-delayed"],
-        _TEXT["followers-responses-delayed"],
-        lambda at: [
-            *(Delay(1300, server, "a1", at - 100, 300) for server in OTHERS),
-            *silent(at + 200, hears=1400),
-        ],
-    ),
-    Situation(
-        _TEXT["run-clocks-run-different"],
-        _TEXT["clocks-run-different-speeds"],
-        lambda at: [
-            ClockDrift("a1", -150_000, at - 900),
-            *(ClockDrift(server, 150_000, at - 900) for server in OTHERS),
-            *silent(at, hears=150),
-        ],
-    ),
-    Situation(
-        _TEXT["run-messages-get-slower"],
-        _TEXT["messages-get-slower-slower"],
-        lambda at: [Delay(800, at=at), Delay(100, at=at + 1500)],
-    ),
+    LEADER_CANNOT_REACH_OTHER_SERVERS,
+    REGION_CANNOT_REACH_OTHER_SERVERS,
+    FOLLOWERS_RESPONSES_DELAYED,
+    CLOCKS_RUN_AT_DIFFERENT_SPEEDS,
+    MESSAGES_GET_SLOWER_AND_SLOWER,
+)
+LEADER_MESSAGES_SLOW_DURING_MOVE = Situation(
+    *_TEXT.situation("leader-messages-slow-during-move"),
+    lambda at: [Delay(450, "a1", server, at, 3000) for server in ("b1", "b2", "c1")],
+)
+LEADER_DIES_DURING_MOVE = Situation(
+    _TEXT.name("leader-dies-during-move"),
+    _TEXT.hint("resume-move"),
+    lambda at, later: [Crash("a1", at + later)],
+    after=(600, 950, 1050),
+)
+LEADER_CUT_OFF_WITH_LEARNER = Situation(
+    *_TEXT.situation("leader-cut-off-with-learner"),
+    lambda at: [
+        Cut("ops", "a1", at + 100, 3000),
+        Partition(("a1", "a2", "c2"), ("b1", "b2", "c1"), at + 100, 3000),
+    ],
 )
 MOVED = (
-    Situation(_TEXT["run-nothing-goes-wrong"], _TEXT["nothing-goes-wrong"]),
+    Situation(*_TEXT.situation("nothing-goes-wrong")),
     Situation(
-        _TEXT["run-new-server-crashes"],
-        _TEXT["new-server-crashes-region-b"],
+        _TEXT.name("new-server-and-region-fail"),
+        _TEXT.hint("catch-up-before-voting"),
         lambda at: [Crash("c2", at + 250), PowerLoss(("b1", "b2"), at + 300)],
     ),
+    LEADER_DIES_DURING_MOVE,
     Situation(
-        _TEXT["run-leader-dies-during"],
-        _TEXT["leader-dies-during-move"],
-        lambda at, later: [Crash("a1", at + later)],
-        after=(600, 950, 1050),
-    ),
-    Situation(
-        _TEXT["run-network-partitioned-during"],
-        _TEXT["network-partitioned-during-move"],
+        *_TEXT.situation("network-partitioned-during-move"),
         lambda at: [Partition(("a1", "a2", "c2"), ("b1", "b2", "c1"), at + 700, 3000)],
     ),
     Situation(
-        _TEXT["run-old-server-switched"],
-        _TEXT["old-server-switched-off-region"],
+        *_TEXT.situation("old-server-and-region-fail"),
         lambda at: [Crash("c1", at + 1600), PowerLoss(("a1", "a2"), at + 1700)],
     ),
-    Situation(
-        _TEXT["run-leader-messages-slow"],
-        _TEXT["leader-messages-slow-during-move"],
-        lambda at: [Delay(450, "a1", server, at, 3000) for server in ("b1", "b2", "c1")],
-    ),
-    Situation(
-        _TEXT["run-leader-cut-off"],
-        _TEXT["leader-cut-off-learner"],
-        lambda at: [
-            Cut("ops", "a1", at + 100, 3000),
-            Partition(("a1", "a2", "c2"), ("b1", "b2", "c1"), at + 100, 3000),
-        ],
-    ),
+    LEADER_MESSAGES_SLOW_DURING_MOVE,
+    LEADER_CUT_OFF_WITH_LEARNER,
 )
 #: The leader fails or is cut off at some step of the move. The delay outlasts a lease.
 AIMED = Attack(
@@ -152,20 +151,12 @@ DAY = game_day(INCIDENTS, SERVERS, faster=3)
 
 
 KEPT = situations(PLACES, "any region may vanish", 1, MORE_SHARDS, label="replica placement")
-RIGHT = situations(
-    STAYS, "counts are right", 2, *STORED, label=_TEXT["label-counters-linearizable"]
-)
+RIGHT = situations(STAYS, "counts are right", 2, *STORED, label="counters are linearizable")
 MOVES = situations(
-    RUNS,
-    "a copy moves",
-    1,
-    *MOVED,
-    AIMED,
-    needs=("ShardReplica",),
-    label=_TEXT["label-moving-replica"],
+    RUNS, "a copy moves", 1, *MOVED, AIMED, needs=("ShardReplica",), label="moving a replica"
 )
 
-LOCAL = situations(NEAR, "reads are near", 1, CALM, label=_TEXT["label-reads-local"])
+LOCAL = situations(NEAR, "reads are near", 1, CALM, label="reads are local")
 GRADED = (KEPT, RIGHT, LOCAL, MOVES)
 HIDDEN = hidden(
     RUNS,
@@ -175,5 +166,5 @@ HIDDEN = hidden(
     RIGHT,
     MOVES,
     last=DAY,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds",
 )

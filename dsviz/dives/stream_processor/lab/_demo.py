@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.content._wording import Narration, feedback_text
+from dsviz.content._wording import Narration
 from dsviz.dives.stream_processor.lab._cluster import SOURCES, cluster, payments
 from dsviz.grading.kit import Benchmark, Demo
 from dsviz.grading.lab import Classes
@@ -13,15 +13,12 @@ from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 _stop = Narration(__file__)
 
 
 def _worker_crashes(classes: Classes) -> Scenario:
     faults = (Crash("w2", 85), Restart("w2", 105))
-    return replace(
-        cluster(classes, 1, 0), name=_TEXT["run-finished-job"], duration=260, faults=faults
-    )
+    return replace(cluster(classes, 1, 0), name="The finished job", duration=260, faults=faults)
 
 
 def _calm(classes: Classes) -> Scenario:

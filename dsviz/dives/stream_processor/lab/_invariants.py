@@ -7,19 +7,17 @@ from collections.abc import Iterator
 from typing import Any
 
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import Step, steps
 from dsviz.dives.stream_processor.lab._cluster import SOURCES, WORKERS
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 WRITTEN = "a part names a written transaction"
 COMPLETE = "only complete checkpoints are committed"
 SAVED = "a checkpoint is saved before it is committed"
 EPOCHS = "no epoch begins twice"
 
 
-@labeled(_TEXT["label-snapshot-names-pre"])
+@labeled("a snapshot names a pre-commit of its own epoch")
 def parts_are_true(trace: Trace) -> Verdict:
     """Check that a snapshot names a confirmed transaction of its own epoch."""
     joined: dict[str, set[int]] = defaultdict(set)  # by worker: the epochs that it was told of
@@ -44,7 +42,7 @@ def parts_are_true(trace: Trace) -> Verdict:
             if claimed not in begun[tx]:
                 said += "but wrote it in an earlier epoch"
                 return Verdict(WRITTEN, "violated", said, time, (cause,))
-    return Verdict(WRITTEN, "ok", _TEXT["ok-every-snapshot-named"])
+    return Verdict(WRITTEN, "ok", "Every snapshot named a written transaction.")
 
 
 def _commits(trace: Trace) -> Iterator[tuple[Step, float | None]]:
@@ -74,7 +72,7 @@ def commits_what_is_complete(trace: Trace) -> Verdict:
     for commit, complete in _commits(trace):
         if complete is None:
             return _too_early(COMPLETE, commit, "all four snapshots of that checkpoint and epoch")
-    return Verdict(COMPLETE, "ok", _TEXT["ok-every-commit-belonged"])
+    return Verdict(COMPLETE, "ok", "Every commit belonged to a complete checkpoint.")
 
 
 def saves_before_committing(trace: Trace) -> Verdict:
@@ -83,7 +81,7 @@ def saves_before_committing(trace: Trace) -> Verdict:
     for commit, complete in _commits(trace):
         if complete is not None and not any(complete < at <= commit.time for at in syncs):
             return _too_early(SAVED, commit, "saved that checkpoint")
-    return Verdict(SAVED, "ok", _TEXT["ok-every-commit-belonged-saved"])
+    return Verdict(SAVED, "ok", "Every commit belonged to a saved checkpoint.")
 
 
 def epochs_begin_once(trace: Trace) -> Verdict:
@@ -96,4 +94,4 @@ def epochs_begin_once(trace: Trace) -> Verdict:
             began, earlier = first[epoch]
             said = f"ctl began epoch {epoch} at {began:,.0f} ms, and again at {time:,.0f} ms"
             return Verdict(EPOCHS, "violated", f"{said} after a restart", time, (earlier, cause))
-    return Verdict(EPOCHS, "ok", _TEXT["ok-every-epoch-began"])
+    return Verdict(EPOCHS, "ok", "Every epoch began once.")

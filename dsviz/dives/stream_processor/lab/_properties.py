@@ -8,7 +8,6 @@ from typing import Any
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import steps
 from dsviz.dives.stream_processor.lab import _invariants, _step_properties
 from dsviz.dives.stream_processor.lab._cluster import LIMIT, SOURCES, Payment, payments
@@ -19,15 +18,13 @@ from dsviz.grading.properties import no_errors
 from dsviz.trace import Event, Trace
 from dsviz.trace._history import Operation
 
-_TEXT = feedback_text(__file__)
-
 SOON = 150  # ms from a payment to its result, when nothing goes wrong
 PAUSE = 50  # ms from one barrier to the next, at least
 
 Line = Sequence[Any]  # a payment, its card, and the card's count including it
 
 
-@labeled(_TEXT["label-no-payment-counted"])
+@labeled("no payment is counted twice")
 def counted_once(trace: Trace) -> Verdict:
     """Check that no reader ever finds a payment twice, or two payments with the same number."""
     name = "counted once"
@@ -41,7 +38,7 @@ def counted_once(trace: Trace) -> Verdict:
                     events = _writes_of(trace, seen[key], line)
                     return _broken(name, trace, said, events, read)
                 seen[key] = line
-    return Verdict(name, "ok", _TEXT["ok-readers-found-no"])
+    return Verdict(name, "ok", "Readers found no payment twice.")
 
 
 def _twice(one: Line, other: Line) -> str:
@@ -53,7 +50,7 @@ def _twice(one: Line, other: Line) -> str:
     return f"{first} twice, as payment {after} of {card}"
 
 
-@labeled(_TEXT["label-no-payment-silently"])
+@labeled("no payment is silently lost")
 def nothing_is_missing(trace: Trace) -> Verdict:
     """Check that in the end each payment is counted, or somebody was told that it is missing."""
     return all_are_counted(trace, payments)
@@ -63,7 +60,7 @@ def all_are_counted(trace: Trace, log: Callable[[str, int], Sequence[Payment]]) 
     """Check that for the payments that `log` returns for each source and the run's seed."""
     name, reads = "nothing is missing", _reads(trace)
     if not reads:
-        return Verdict(name, "ok", _TEXT["ok-no-read-completed"])
+        return Verdict(name, "ok", "No read completed.")
     read = reads[-1]
     asked = read.call_ms or 0.0
     numbers = {line[0]: line[2] for line in [*read.result, *_reported(trace)]}
@@ -79,10 +76,10 @@ def all_are_counted(trace: Trace, log: Callable[[str, int], Sequence[Payment]]) 
         if number > 1 and (card, number - 1) not in known:
             said += f", is counted as payment {number} of {card}, and there is no {number - 1}"
             return _broken(name, trace, said, _writes_of(trace, (payment, card, number)), read)
-    return Verdict(name, "ok", _TEXT["ok-each-payment-counted"])
+    return Verdict(name, "ok", "Each payment is counted.")
 
 
-@labeled(_TEXT["label-only-unavoidable-losses"])
+@labeled("only unavoidable losses are reported")
 def lost_for_a_reason(trace: Trace) -> Verdict:
     """Check that what is reported as missing is missing, and could not be saved."""
     name, reads = "lost for a reason", _reads(trace)
@@ -101,7 +98,7 @@ def lost_for_a_reason(trace: Trace) -> Verdict:
             calm = f"and the last fault ended at {last_fault(trace):,.0f} ms"
             said += f"; they could have been committed until {since + LIMIT:,.0f} ms, {calm}"
             return _broken(name, trace, said, events)
-    return Verdict(name, "ok", _TEXT["ok-every-reported-loss"])
+    return Verdict(name, "ok", "Every reported loss was unavoidable.")
 
 
 def _broken(
@@ -183,7 +180,7 @@ def nothing_in_vain(trace: Trace) -> Verdict:
             seen.setdefault(("committed", msg.tx), time)
         elif msg.kind == "commit" and event.info > seen.get(("committed", msg.tx), time):
             return _vain(event, f"out was asked to commit {msg.tx}, which it had already confirmed")
-    return Verdict("nothing in vain", "ok", _TEXT["ok-no-unnecessary-message"])
+    return Verdict("nothing in vain", "ok", "No unnecessary message was sent.")
 
 
 def _vain(event: Event, sentence: str) -> Verdict:
@@ -207,18 +204,28 @@ RULES = {
     "counted once": Rule(1),
     "nothing is missing": Rule(3),
     "lost for a reason": Rule(7),
-    _invariants.WRITTEN: Rule(2, _TEXT["rule-2-part-names-written"]),
-    _invariants.COMPLETE: Rule(5, _TEXT["rule-5-only-complete-checkpoints"]),
-    _invariants.SAVED: Rule(6, _TEXT["rule-6-checkpoint-saved-before"]),
-    _invariants.EPOCHS: Rule(6, _TEXT["rule-6-no-epoch-begins"]),
-    "saved first": Rule(6, _TEXT["rule-6-saved-first"]),
+    _invariants.WRITTEN: Rule(
+        2, "Has out confirmed this transaction, and is it from the current epoch?"
+    ),
+    _invariants.COMPLETE: Rule(
+        5, "Which snapshots did the coordinator count, and for which epoch and checkpoint?"
+    ),
+    _invariants.SAVED: Rule(
+        6, "If the power fails now, which checkpoint does the coordinator restore?"
+    ),
+    _invariants.EPOCHS: Rule(6, "Which epoch was on the disk when the coordinator restarted?"),
+    "saved first": Rule(6, "If the power fails just after this message, what is on the disk?"),
     "nothing in vain": Rule(4, cost=True),
-    _step_properties.WRITES: Rule(1, _TEXT["rule-1-each-result-written"]),
-    _step_properties.SNAPSHOTS: Rule(2, _TEXT["rule-2-snapshot-counts-barrier"]),
-    _step_properties.IDS: Rule(3, _TEXT["rule-3-each-transaction-own"]),
-    _step_properties.STARTS: Rule(3, _TEXT["rule-3-job-starts-checkpoint"]),
-    _step_properties.WAITS: Rule(4, _TEXT["rule-4-first-checkpoint-waits"], cost=True),
-    _step_properties.NAMED: Rule(4, _TEXT["rule-4-each-commit-names"], cost=True),
+    _step_properties.WRITES: Rule(
+        1, "Which results belong in this transaction, and under which id?"
+    ),
+    _step_properties.SNAPSHOTS: Rule(2, "What does the worker remember from the barrier?"),
+    _step_properties.IDS: Rule(3, "What tells these two transactions apart?"),
+    _step_properties.STARTS: Rule(
+        3, "What do the sources need to hear before they insert a barrier?"
+    ),
+    _step_properties.WAITS: Rule(4, "How much time has passed since the epoch began?", cost=True),
+    _step_properties.NAMED: Rule(4, "Which of the four tasks have a transaction?", cost=True),
     "no errors": Rule(8),
     "comes to rest": Rule(8),
 }

@@ -9,7 +9,6 @@ from math import inf
 from random import Random
 
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import steps
 from dsviz.dives.stream_processor.lab._cluster import (
     LIMIT,
@@ -46,8 +45,6 @@ from dsviz.sim.node import Op
 from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
-
-_TEXT = feedback_text(__file__)
 
 TASKS = (*SOURCES, *WORKERS)
 BACKLOG = 450  # ms of failing commits, after which one commit per tick still meets rule 7
@@ -132,7 +129,7 @@ def reports_are_certain(trace: Trace) -> Verdict:
     reports = [one for one in found if one.sent and one.msg.kind == "missing"]
     # A job that reads the output itself has another way to know.
     if not reports or any(one.msg.kind == "read" and one.msg.src != "reader" for one in found):
-        return Verdict(name, "ok", _TEXT["no-report-guess"])
+        return Verdict(name, "ok", "No report was a guess.")
     place = {row.seq: index for index, row in enumerate(trace)}
     first: dict[tuple[str, bool, str], float] = {}
     for sent, time, _, msg in found:
@@ -153,7 +150,7 @@ def reports_are_certain(trace: Trace) -> Verdict:
             else:
                 said += "although it could still have committed it"
             return Verdict(name, "violated", said, time, (cause,))
-    return Verdict(name, "ok", _TEXT["no-report-guess"])
+    return Verdict(name, "ok", "No report was a guess.")
 
 
 def job(classes: Classes, seed: int, over: float) -> Scenario:

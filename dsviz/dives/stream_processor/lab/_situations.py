@@ -35,69 +35,48 @@ def dark(at: float) -> list[Fault]:
     return [PowerLoss(nodes, at), *(Restart(node, at + 10) for node in nodes)]
 
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"])
-IDLE = Situation(_TEXT["run-no-faults"], _TEXT["idle"])
+CALM = Situation(*_TEXT.situation("calm"))
+IDLE = Situation(*_TEXT.situation("idle"))
 COUNTS = (
     CALM,
     Situation(
-        _TEXT["run-other-worker-crashes"],
-        _TEXT["other-worker-crashes"],
+        *_TEXT.situation("other-worker-crashes"),
         lambda at, later: [Crash("w2", at + later), Restart("w2", at + later + 10)],
         after=PHASES,
     ),
+    Situation(*_TEXT.situation("write-to-output-lost"), lambda at: [Cut("w1", "out", at, 70)]),
     Situation(
-        _TEXT["run-write-output-lost"],
-        _TEXT["write-output-lost"],
-        lambda at: [Cut("w1", "out", at, 70)],
-    ),
-    Situation(
-        _TEXT["run-output-replies-delayed"],
-        _TEXT["output-replies-delayed"],
-        lambda at: [Delay(70, "out", "w2", at, 70)],
+        *_TEXT.situation("output-replies-delayed"), lambda at: [Delay(70, "out", "w2", at, 70)]
     ),
 )
 DECIDES = (
+    Situation(*_TEXT.situation("snapshot-delayed"), lambda at: [Delay(70, "w2", "ctl", at, 70)]),
+    Situation(*_TEXT.situation("snapshot-lost"), lambda at: [Cut("w1", "ctl", at, 70)]),
     Situation(
-        _TEXT["run-snapshot-delayed"],
-        _TEXT["snapshot-delayed"],
-        lambda at: [Delay(70, "w2", "ctl", at, 70)],
-    ),
-    Situation(
-        _TEXT["run-snapshot-lost"],
-        _TEXT["snapshot-lost"],
-        lambda at: [Cut("w1", "ctl", at, 70)],
-    ),
-    Situation(
-        _TEXT["run-source-cut-off"],
-        _TEXT["source-cut-off-from-coordinator"],
+        *_TEXT.situation("source-cut-off-in-recovery"),
         lambda at: [Cut("s1", "ctl", at, 150), Crash("w2", at + 140), Restart("w2", at + 150)],
     ),
     Situation(
-        _TEXT["run-coordinator-cannot-reach"],
-        _TEXT["coordinator-cannot-reach-output"],
+        *_TEXT.situation("coordinator-cannot-reach-output"),
         lambda at, longer: [Cut("ctl", "out", at, longer)],
         after=(70, 150),  # the longer one outlasts the next checkpoint
     ),
 )
 NIGHT = (
     Situation(
-        _TEXT["run-coordinator-loses-power"],
-        _TEXT["coordinator-loses-power"],
+        *_TEXT.situation("coordinator-loses-power"),
         lambda at: [Cut("ctl", "out", at, 70), PowerLoss("ctl", at + 70), Restart("ctl", at + 80)],
     ),
     Situation(
-        _TEXT["run-coordinator-loses-power-while"],
-        _TEXT["coordinator-loses-power-while-writes"],
+        *_TEXT.situation("power-loss-during-write"),
         lambda at: [DiskStall("ctl", at, 90), PowerLoss("ctl", at + 80), Restart("ctl", at + 100)],
     ),
     Situation(
-        _TEXT["run-power-fails-twice"],
-        _TEXT["power-fails-twice"],
+        *_TEXT.situation("power-fails-twice"),
         lambda at: [fault for ms in (at, at + 65) for fault in dark(ms)],
     ),
     Situation(
-        _TEXT["run-coordinator-down-past"],
-        _TEXT["coordinator-down-past-transaction-timeout"],
+        *_TEXT.situation("transaction-times-out"),
         lambda at: [
             Cut("ctl", "out", at, 70),
             PowerLoss("ctl", at + 70),
@@ -114,8 +93,7 @@ AIMED = Attack(
     (CALM, DECIDES[1]),
 )
 INTERRUPTED = Situation(
-    _TEXT["run-coordinator-down-past-timeout"],
-    _TEXT["interrupted"],
+    *_TEXT.situation("interrupted"),
     lambda at, later: [
         *NIGHT[-1].faults(at),
         Crash("ctl", at + 70 + LIMIT + later),
@@ -124,19 +102,16 @@ INTERRUPTED = Situation(
     after=(5.5, 6.5),
 )
 LATE_WRITTEN = Situation(
-    _TEXT["run-late-confirmation-arrives"],
-    _TEXT["late-written"],
+    *_TEXT.situation("late-written"),
     lambda at: [Delay(130, "out", "w2", at, 70), Cut("w2", "out", at + 70, 150)],
 )
 LEFTOVERS = (
     Situation(
-        _TEXT["run-late-confirmation-arrives-while"],
-        _TEXT["late-confirmation-arrives-while-next"],
+        *_TEXT.situation("late-confirmation-lost-commit"),
         lambda at: [Delay(70, "out", "ctl", at, 70), Cut("ctl", "out", at + 70, 100)],
     ),
     Situation(
-        _TEXT["run-snapshot-duplicated-next"],
-        _TEXT["snapshot-duplicated-next-one-delayed"],
+        *_TEXT.situation("duplicate-snapshot"),
         lambda at: [Duplicate(1.0, "w2", "ctl", at, 70), Delay(10, "w2", "ctl", at, 150)],
     ),
 )
@@ -161,5 +136,5 @@ HIDDEN = hidden(
     COUNTED,
     SURVIVES,
     last=DAY,
-    label=_TEXT["label-random-faults-hidden"],
+    label="random faults, hidden seeds",
 )

@@ -7,12 +7,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.lab_messages import Step, steps
 from dsviz.dives.stream_processor.lab._cluster import SOURCES, WORKERS
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 WRITES = "each result is written once"
 SNAPSHOTS = "a snapshot has the counts at the barrier"
 IDS = "each transaction has its own id"
@@ -67,7 +65,7 @@ def writes_each_result_once(trace: Trace) -> Verdict:
                 return _violated(WRITES, write, f"wrote the result of {extra[0]} again, in {tx}")
             if left := [name for name in due if name not in names]:
                 return _violated(WRITES, write, f"wrote {tx} without the result of {left[0]}")
-    return Verdict(WRITES, "ok", _TEXT["ok-each-result-written"])
+    return Verdict(WRITES, "ok", "Each result was written once.")
 
 
 def snapshots_match_barriers(trace: Trace) -> Verdict:
@@ -89,7 +87,7 @@ def snapshots_match_barriers(trace: Trace) -> Verdict:
             if isinstance(msg.state, Mapping) and dict(msg.state) != dict(counts):
                 said = f"reported the counts {dict(msg.state)}, but at barrier {n} they were"
                 return _violated(SNAPSHOTS, step, f"{said} {dict(counts)}")
-    return Verdict(SNAPSHOTS, "ok", _TEXT["ok-each-snapshot-counts"])
+    return Verdict(SNAPSHOTS, "ok", "Each snapshot had the counts at its barrier.")
 
 
 def ids_are_unique(trace: Trace) -> Verdict:
@@ -101,7 +99,7 @@ def ids_are_unique(trace: Trace) -> Verdict:
             said = f"wrote {write.msg.tx}, but {before.msg.src} used that id for other results"
             verdict = _violated(IDS, write, f"{said} at {before.time:,.0f} ms")
             return replace(verdict, events=(before.cause, write.cause))
-    return Verdict(IDS, "ok", _TEXT["ok-each-transaction-own"])
+    return Verdict(IDS, "ok", "Each transaction had its own id.")
 
 
 def triggers_a_checkpoint(trace: Trace) -> Verdict:
@@ -109,7 +107,7 @@ def triggers_a_checkpoint(trace: Trace) -> Verdict:
     restores, triggers = _sent(trace, "ctl", "restore"), _sent(trace, "ctl", "trigger")
     if not restores:
         start = trace.select("start", "ctl")[0].seq
-        return Verdict(STARTS, "violated", _TEXT["failed-ctl-never-sent"], trace.duration, (start,))
+        return Verdict(STARTS, "violated", "ctl never sent “restore”", trace.duration, (start,))
     epoch = restores[0].msg.epoch
     if epoch < 1:
         return _violated(STARTS, restores[0], f"announced epoch {epoch}, which is not a new one")
@@ -126,7 +124,7 @@ def triggers_a_checkpoint(trace: Trace) -> Verdict:
             return _violated(
                 WAITS, first, f"triggered a checkpoint before {INTERVAL} ms had passed"
             )
-    return Verdict(STARTS, "ok", _TEXT["ok-first-checkpoint-triggered"])
+    return Verdict(STARTS, "ok", "The first checkpoint was triggered on time.")
 
 
 def commits_name_transactions(trace: Trace) -> Verdict:
@@ -134,4 +132,4 @@ def commits_name_transactions(trace: Trace) -> Verdict:
     for commit in _sent(trace, "ctl", "commit"):
         if commit.msg.tx is None:
             return _violated(NAMED, commit, "sent “commit” with tx=None")
-    return Verdict(NAMED, "ok", _TEXT["ok-each-commit-named"])
+    return Verdict(NAMED, "ok", "Each commit named a transaction.")

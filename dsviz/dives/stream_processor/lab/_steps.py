@@ -82,46 +82,31 @@ RESTARTING = _first(epochs_begin_once, RUNS)
 SAVING = replace(STEADY, promises=(*STEADY.promises, saves_before_committing))
 SPARING = replace(CALMLY, promises=(*CALMLY.promises, commits_name_transactions))
 
-_RESTORED = _TEXT["restored"]
+_RESTORED = _TEXT.hint("restored")
 # In these three, no transaction is written between the fault and the restore.
-SOURCE_CRASHES = Situation(_TEXT["run-source-crashes"], _RESTORED, lambda at: _crash(at, "s2"))
-WORKERS_CRASH = Situation(
-    _TEXT["run-both-workers-crash"], _RESTORED, lambda at: _crash(at, *WORKERS)
-)
-EARLY_CRASH = Situation(_TEXT["run-source-crashes-before"], _RESTORED, lambda at: _crash(25, "s2"))
-ID_REUSED = Situation(
-    _TEXT["run-one-worker-crashes"],
-    _TEXT["id-reused"],
-    lambda at: _crash(at, "w2"),
-)
+SOURCE_CRASHES = Situation(_TEXT.name("source-crashes"), _RESTORED, lambda at: _crash(at, "s2"))
+WORKERS_CRASH = Situation(_TEXT.name("workers-crash"), _RESTORED, lambda at: _crash(at, *WORKERS))
+EARLY_CRASH = Situation(_TEXT.name("early-crash"), _RESTORED, lambda at: _crash(25, "s2"))
+ID_REUSED = Situation(*_TEXT.situation("id-reused"), lambda at: _crash(at, "w2"))
 REPLY_TWICE = Situation(
-    _TEXT["run-output-replies-duplicated"],
-    _TEXT["reply-twice"],
-    lambda at: [Duplicate(1.0, "out", "w2", at, 70)],
+    *_TEXT.situation("reply-twice"), lambda at: [Duplicate(1.0, "out", "w2", at, 70)]
 )
-_WHICH = _TEXT["which"]
+_WHICH = _TEXT.hint("every-snapshot")
 SOURCE_LAST = Situation(
-    _TEXT["run-source-snapshot-arrives"], _WHICH, lambda at: [Delay(25, "s1", "ctl", at, 70)]
+    _TEXT.name("source-last"), _WHICH, lambda at: [Delay(25, "s1", "ctl", at, 70)]
 )
 SOURCE_TWICE = Situation(
-    _TEXT["run-source-snapshot-duplicated"],
-    _WHICH,
-    lambda at: [Duplicate(1.0, "s1", "ctl", at, 70)],
+    _TEXT.name("source-twice"), _WHICH, lambda at: [Duplicate(1.0, "s1", "ctl", at, 70)]
 )
-COMPLETES = Situation(_TEXT["run-no-faults"], _TEXT["completes"])
-SNAPSHOT_LOST = replace(
-    DECIDES[1],
-    advice=_TEXT["snapshot-lost-2"],
-)
+COMPLETES = Situation(*_TEXT.situation("completes"))
+SNAPSHOT_LOST = replace(DECIDES[1], advice=_TEXT.hint("snapshot-lost-advice"))
 COMMIT_AND_CRASH = Situation(
-    _TEXT["run-commits-lost-while"],
-    _TEXT["commit-and-crash"],
+    *_TEXT.situation("commit-and-crash"),
     lambda at: [Cut("ctl", "out", at - 40, 150), *_crash(at, "w2")],
 )
-SHORT_OUTAGE = replace(NIGHT[0], advice=_TEXT["short-outage"])
+SHORT_OUTAGE = replace(NIGHT[0], advice=_TEXT.hint("short-outage"))
 LOST_TWICE = Situation(
-    _TEXT["run-output-replies-about"],
-    _TEXT["lost-twice"],
+    *_TEXT.situation("lost-twice"),
     lambda at: [*NIGHT[3].faults(at), Duplicate(1.0, "out", "ctl", at + 70 + LIMIT, 20)],
 )
 
@@ -143,7 +128,7 @@ CHECKS = (
         "complete",
         SPARING,
         _with("CompletingCoordinator"),
-        replace(IDLE, name=_TEXT["run-no-waste"]),
+        replace(IDLE, name=_TEXT.name("no-waste")),
     ),
     step(
         "timeout",

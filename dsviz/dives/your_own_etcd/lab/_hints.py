@@ -46,14 +46,6 @@ def _log_was_replaced(trace: Trace, verdict: Verdict) -> str | None:
 
 
 HINTS = (
-    Hint(
-        "the log was replaced",
-        _TEXT["log-was-replaced"],
-        _log_was_replaced,
-    ),
-    Hint(
-        "the snapshot's term",
-        _TEXT["snapshot-term"],
-        _wrong_snapshot_term,
-    ),
+    Hint("the log was replaced", _TEXT.hint("log-was-replaced"), _log_was_replaced),
+    Hint("the snapshot's term", _TEXT.hint("snapshot-term"), _wrong_snapshot_term),
 )

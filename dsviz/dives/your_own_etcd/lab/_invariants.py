@@ -6,10 +6,8 @@ from collections import defaultdict
 
 from dsviz.check.timeline import Step, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 REDIRECTS = "a follower names its leader"
 REMEMBERS = "a follower keeps what it confirmed"
 SYNCS_ON_START = "recovered state is synced"
@@ -37,7 +35,7 @@ def names_the_leader(trace: Trace) -> Verdict:
             if named != leaders.get(step.node, named):
                 did = f"redirected {step.data.dst} with leader={named!r}"
                 return step.violates(REDIRECTS, did, f"but was following {leaders[step.node]}")
-    return Verdict(REDIRECTS, "ok", _TEXT["ok-every-follower-named"])
+    return Verdict(REDIRECTS, "ok", "Every follower named its leader.")
 
 
 def keeps_what_it_confirmed(trace: Trace) -> Verdict:
@@ -54,8 +52,8 @@ def keeps_what_it_confirmed(trace: Trace) -> Verdict:
                 confirmed[step.node, term] = max(index, field(step.data, "match_index", int) or 0)
             elif index and requests.get(step.data.re) == (term, index):
                 did = f"rejected a request with prev_log_index={index}"
-                return step.violates(REMEMBERS, did, _TEXT["failed-so-lacks-entry"])
-    return Verdict(REMEMBERS, "ok", _TEXT["ok-no-follower-lost"])
+                return step.violates(REMEMBERS, did, "so it lacks an entry that it had confirmed")
+    return Verdict(REMEMBERS, "ok", "No follower lost an entry that it had confirmed.")
 
 
 def syncs_what_it_recovers(trace: Trace) -> Verdict:
@@ -73,7 +71,7 @@ def syncs_what_it_recovers(trace: Trace) -> Verdict:
         elif step.node in inherited and _confirms(step):
             but = f"but what it wrote at {written[step.node]:,.0f} ms, before its crash, "
             return step.violates(SYNCS_ON_START, "confirmed entries", but + "was never synced")
-    return Verdict(SYNCS_ON_START, "ok", _TEXT["ok-every-server-synced"])
+    return Verdict(SYNCS_ON_START, "ok", "Every server synced what it recovered.")
 
 
 def confirms_each_snapshot(trace: Trace) -> Verdict:
@@ -87,9 +85,9 @@ def confirms_each_snapshot(trace: Trace) -> Verdict:
             soon = (one for one in steps if step.time <= one.time <= step.time + 10)
             if step.data.id not in answered and not any(one.what == "crash" for one in soon):
                 return step.violates(
-                    ANSWERS_SNAPSHOTS, "received a snapshot", _TEXT["failed-but-never-confirmed"]
+                    ANSWERS_SNAPSHOTS, "received a snapshot", "but never confirmed it"
                 )
-    return Verdict(ANSWERS_SNAPSHOTS, "ok", _TEXT["ok-every-snapshot-confirmed"])
+    return Verdict(ANSWERS_SNAPSHOTS, "ok", "Every snapshot was confirmed.")
 
 
 def repeats_its_results(trace: Trace) -> Verdict:
@@ -109,4 +107,4 @@ def repeats_its_results(trace: Trace) -> Verdict:
             if (first := results.setdefault(request, result)) != result:
                 did = f"answered request {request[1]} of {request[0]} with {result!r}"
                 return step.violates(SAME_RESULT, did, f"but its first result was {first!r}")
-    return Verdict(SAME_RESULT, "ok", _TEXT["ok-every-retry-got"])
+    return Verdict(SAME_RESULT, "ok", "Every retry got the original result.")

@@ -6,12 +6,10 @@ from collections import Counter
 
 from dsviz.check.timeline import Step, field, timeline
 from dsviz.check.verdict import Verdict
-from dsviz.content._wording import feedback_text
 from dsviz.dives.your_own_etcd.lab._cluster import APPENDING, BURST, BURSTS, COMPACTING, PUTS
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 APPENDS = "only changes are written"
 RESTS = "an idle server does not sync"
 GROUPS = "requests share a sync"
@@ -37,7 +35,7 @@ def _samples(trace: Trace, scenario: str) -> list[Step]:
 
 
 def _kept(name: str) -> Verdict:
-    return Verdict(name, "ok", _TEXT["ok-run-stayed-within"])
+    return Verdict(name, "ok", "The run stayed within this limit.")
 
 
 def writes_only_changes(trace: Trace) -> Verdict:
@@ -76,9 +74,7 @@ def rests_when_idle(trace: Trace) -> Verdict:
         idle = 60 + max((op.return_ms or trace.duration for op in trace.history()), default=0.0)
         for step in timeline(trace):
             if step.what == "synced" and step.time > max(idle, trace.duration - 60):
-                return step.violates(
-                    RESTS, "synced its disk", _TEXT["failed-although-nothing-changed"]
-                )
+                return step.violates(RESTS, "synced its disk", "although nothing had changed")
     return _kept(RESTS)
 
 

@@ -11,7 +11,6 @@ from dsviz.check.timeline import timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consensus.lab._invariants import MAJORITY, MATCHING, ONE_VOTE, one_vote_per_term
 from dsviz.concepts.consensus.lab._properties import SAVED, one_leader
-from dsviz.content._wording import feedback_text
 from dsviz.dives.your_own_etcd.lab import _invariants as invariants
 from dsviz.dives.your_own_etcd.lab import _limits as limits
 from dsviz.dives.your_own_etcd.lab import _raft_invariants as raft
@@ -21,8 +20,6 @@ from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Property
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 RESULTS = "results have the right type"
 ANSWERED = "every request is answered"
@@ -37,7 +34,7 @@ def results_have_their_types(trace: Trace) -> Verdict:
             wanted = "None" if op.f == "put" else "True or False"
             said = f"at {op.return_ms:,.0f} ms, a {op.f} returned {op.result!r} instead of {wanted}"
             return broken(RESULTS, trace, said, op)
-    return Verdict(RESULTS, "ok", _TEXT["ok-every-result-right"])
+    return Verdict(RESULTS, "ok", "Every result had the right type.")
 
 
 def is_linearizable(trace: Trace) -> Verdict:
@@ -57,7 +54,7 @@ def requests_are_answered(trace: Trace) -> Verdict:
         if due <= trace.duration and (op.status != "ok" or (op.return_ms or 0.0) > due):
             said = f"the {op.f} that {op.process} sent at {op.call_ms:,.0f} ms had no result"
             return broken(ANSWERED, trace, f"{said} by {due:,.0f} ms", op)
-    return Verdict(ANSWERED, "ok", _TEXT["ok-every-request-answered"])
+    return Verdict(ANSWERED, "ok", "Every request was answered in time.")
 
 
 def commits_a_no_op(trace: Trace) -> Verdict:
@@ -80,7 +77,7 @@ def commits_a_no_op(trace: Trace) -> Verdict:
                 return step.violation(NO_OP, f"{said} committed an entry of its term")
             if synced.get(leader, 0.0) <= since:
                 return step.violation(NO_OP, f"{said} saved its no-op entry")
-    return Verdict(NO_OP, "ok", _TEXT["ok-every-new-leader"])
+    return Verdict(NO_OP, "ok", "Every new leader committed an entry of its term.")
 
 
 def followers_catch_up(trace: Trace) -> Verdict:
@@ -90,7 +87,7 @@ def followers_catch_up(trace: Trace) -> Verdict:
         if step.time > due and step.sends("append_reply") and not step.field("success"):
             did = f"was still rejecting the entries of {step.data.dst}"
             return step.violates(CATCHES_UP, did, f"more than {WITHIN} ms after the last fault")
-    return Verdict(CATCHES_UP, "ok", _TEXT["ok-every-follower-caught"])
+    return Verdict(CATCHES_UP, "ok", "Every follower caught up.")
 
 
 SERVING: tuple[Property, ...] = (
@@ -115,32 +112,34 @@ BATCHING = (*GROUPING, limits.sends_entries_once, limits.repairs_quickly)
 JUDGED = (*BATCHING, limits.disk_is_bounded, limits.memory_is_bounded, followers_catch_up)
 
 RULES = {
-    RESULTS: Rule(1, _TEXT["rule-1-results-right-type"]),
+    RESULTS: Rule(1, "Does every path return a result, for a retry too?"),
     "linearizable": Rule(1),
-    invariants.SAME_RESULT: Rule(1, _TEXT["rule-1-retry-gets-original"]),
-    raft.COMMIT_RULE: Rule(1, _TEXT["rule-1-leader-follows-commit"]),
-    raft.COMPLETE: Rule(1, _TEXT["rule-1-leader-committed-entries"]),
-    MATCHING: Rule(1, _TEXT["rule-1-follower-acknowledges-only"]),
+    invariants.SAME_RESULT: Rule(1, "Does the session have every result, also after a snapshot?"),
+    raft.COMMIT_RULE: Rule(
+        1, "Which replies did the leader count, and for an entry of which term?"
+    ),
+    raft.COMPLETE: Rule(1, "How did this server's log, or its snapshot, get that term?"),
+    MATCHING: Rule(1, "How far has the leader's message proven that the two logs match?"),
     ANSWERED: Rule(2),
-    "somebody leads": Rule(2, _TEXT["rule-2-somebody-leads"]),
-    NO_OP: Rule(3, _TEXT["rule-3-new-leader-commits"]),
-    invariants.REDIRECTS: Rule(3, _TEXT["rule-3-follower-names-leader"]),
-    limits.APPENDS: Rule(4, _TEXT["rule-4-only-changes-written"]),
-    limits.RESTS: Rule(4, _TEXT["rule-4-idle-server-does"]),
+    "somebody leads": Rule(2, "When does a server reset its election timer, and grant its vote?"),
+    NO_OP: Rule(3, "Does a new leader append an entry, and save it, without a client's request?"),
+    invariants.REDIRECTS: Rule(3, "Which messages prove that their sender is the current leader?"),
+    limits.APPENDS: Rule(4, "Which entries are on the disk already, and how do you keep track?"),
+    limits.RESTS: Rule(4, "What has changed when a heartbeat has no entries?"),
     "one leader a term": Rule(5),
     ONE_VOTE: Rule(5),
-    MAJORITY: Rule(5, _TEXT["rule-5-leader-majority"]),
-    raft.UP_TO_DATE: Rule(5, _TEXT["rule-5-election-compares-logs"]),
-    raft.KEEPS_TERM: Rule(5, _TEXT["rule-5-server-keeps-term"]),
-    "saved first": Rule(5, _TEXT["rule-5-saved-first"]),
+    MAJORITY: Rule(5, "Which votes did the candidate count, and from which term were they?"),
+    raft.UP_TO_DATE: Rule(5, "Does this server still have that entry? How do you compare logs?"),
+    raft.KEEPS_TERM: Rule(5, "Is the current term in every file that you write, and read back?"),
+    "saved first": Rule(5, "If the power fails just after this message, what is on the disk?"),
     invariants.REMEMBERS: Rule(5),
-    invariants.SYNCS_ON_START: Rule(5, _TEXT["rule-5-recovered-state-synced"]),
-    limits.GROUPS: Rule(6, _TEXT["rule-6-requests-share-sync"]),
-    limits.PROMPT: Rule(6, _TEXT["rule-6-batches-do-not"]),
-    limits.SENDS_ONCE: Rule(7, _TEXT["rule-7-entries-not-sent"]),
-    limits.SEARCHES: Rule(8, _TEXT["rule-8-repair-takes-few"]),
-    limits.COMPACTS: Rule(9, _TEXT["rule-9-disk-use-bounded"]),
-    limits.DISCARDS: Rule(9, _TEXT["rule-9-old-entries-discarded"]),
+    invariants.SYNCS_ON_START: Rule(5, "A record can be readable without being durable."),
+    limits.GROUPS: Rule(6, "How many times do you persist for one batch?"),
+    limits.PROMPT: Rule(6, "What did this put wait for: a timer, a sync, or the next heartbeat?"),
+    limits.SENDS_ONCE: Rule(7, "Had the follower confirmed the previous message?"),
+    limits.SEARCHES: Rule(8, "How far does the leader go back after each rejection?"),
+    limits.COMPACTS: Rule(9, "Which records does a snapshot make unnecessary?"),
+    limits.DISCARDS: Rule(9, "Is the log in memory compacted too, even if a follower is down?"),
     CATCHES_UP: Rule(10),
     "no errors": Rule(11),
     "comes to rest": Rule(11),

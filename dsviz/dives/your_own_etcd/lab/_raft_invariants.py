@@ -13,10 +13,8 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.consensus.lab._cluster import SERVERS
 from dsviz.concepts.consensus.lab._invariants import MATCHING, _entries
 from dsviz.concepts.consensus.lab._properties import _promises_something
-from dsviz.content._wording import feedback_text
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 COMMIT_RULE = "a leader follows the commit rule"
 COMPLETE = "a leader has the committed entries"
 UP_TO_DATE = "an election compares the logs"
@@ -67,7 +65,7 @@ class _Logs:
                 did = f"told {step.data.dst} that entry {index} is from term {its}"
                 return step.violates(COMPLETE, did, f"but the committed one is from term {right}")
         if commit > self.safe:
-            but = _TEXT["failed-but-no-follower"]
+            but = "but no follower had confirmed it, or a later entry, in that entry's own term"
             return step.violates(COMMIT_RULE, f"announced that entry {commit} is committed", but)
         for index in log.keys() - self.committed.keys():
             if index <= commit:
@@ -92,7 +90,7 @@ class _Logs:
             return None
         its, did = self.terms[term].get(index), f"confirmed entry {index} in term {term}"
         if its is None:  # a follower may confirm a committed entry without being asked
-            but = _TEXT["failed-but-term-leader"]
+            but = "but that term's leader had told it nothing about this entry"
             return step.violates(MATCHING, did, but) if index > self.safe else None
         has = (its, index) in self.held[node] or self.leaders.get(its) == node
         if not has and index > self.installed[node]:
@@ -136,7 +134,7 @@ def logs_are_consistent(trace: Trace) -> Verdict:
                 return verdict
         elif step.what == "deliver" and step.node in SERVERS and step.data.src in SERVERS:
             logs.receives(step)
-    return Verdict(COMPLETE, "ok", _TEXT["ok-logs-consistent"])
+    return Verdict(COMPLETE, "ok", "The logs were consistent.")
 
 
 def keeps_its_term(trace: Trace) -> Verdict:
@@ -148,4 +146,4 @@ def keeps_its_term(trace: Trace) -> Verdict:
         elif step.what == "state" and step.data.get("term", inf) < promised[step.node]:
             but = f"but it had voted or confirmed entries in term {promised[step.node]}"
             return step.violates(KEEPS_TERM, f"was in term {step.data['term']}", but)
-    return Verdict(KEEPS_TERM, "ok", _TEXT["ok-no-server-went"])
+    return Verdict(KEEPS_TERM, "ok", "No server went back to an earlier term.")

@@ -11,7 +11,6 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.consensus.lab._cluster import SERVERS
 from dsviz.concepts.consensus.lab._invariants import leads_with_a_majority
 from dsviz.concepts.consensus.lab._properties import somebody_leads
-from dsviz.content._wording import feedback_text
 from dsviz.dives.your_own_etcd.lab import _invariants as invariants
 from dsviz.dives.your_own_etcd.lab._clients import Crowd, Echoing, Impatient, Session
 from dsviz.dives.your_own_etcd.lab._cluster import CROWD, NEVER, WITHIN
@@ -41,8 +40,6 @@ from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
-
-_TEXT = feedback_text(__file__)
 
 _LINKS, _NOISE = between(SERVERS, SERVERS), ("Loss", "Delay", "Duplicate", "Reorder")
 _NODES = Nodes(SERVERS, ("Crash", "PowerLoss", "Pause", "DiskStall"), 200)
@@ -220,7 +217,7 @@ def _takes_over(trace: Trace) -> Verdict:
             if step.time > max(since, calm) + 300 and step.field("prev_log_term") != term:
                 said = f"{step.data.src} was elected at {since:,.0f} ms, but by {step.time:,.0f} "
                 return step.violation(NO_OP, said + "ms it had not committed an entry of its term")
-    return Verdict(NO_OP, "ok", _TEXT["ok-every-new-leader"])
+    return Verdict(NO_OP, "ok", "Every new leader committed an entry of its term.")
 
 
 SAFETY = (

@@ -5,8 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
+from dsviz.concepts.consensus.lab import _situations as lab_11
 from dsviz.concepts.consensus.lab._cluster import SERVERS
-from dsviz.concepts.consensus.lab._steps import _named as from_lab_11
+from dsviz.concepts.consensus.lab._steps import _reused as from_lab_11
 from dsviz.content._wording import feedback_text
 from dsviz.dives.your_own_etcd.lab._cluster import (
     NEVER,
@@ -62,10 +63,9 @@ def _unanswered(at: float, ms: float) -> list[Fault]:
 
 # The state machine and its clients
 
-CALM = Situation(_TEXT["run-no-faults"], _TEXT["calm"])
+CALM = Situation(*_TEXT.situation("calm"))
 PUT_AND_GET = Situation(
-    _TEXT["run-puts-gets"],
-    _TEXT["put-and-get"],
+    *_TEXT.situation("put-and-get"),
     setting=_script(
         Op("put", "x", "a", at=80),
         Op("get", "x"),
@@ -76,8 +76,7 @@ PUT_AND_GET = Situation(
     ),
 )
 LOCK = Situation(
-    _TEXT["run-lock-taken-released"],
-    _TEXT["lock"],
+    *_TEXT.situation("lock"),
     setting=_script(
         Op("cas", "lock", (None, "ann"), at=80),
         Op("cas", "lock", (None, "bob")),
@@ -89,8 +88,7 @@ LOCK = Situation(
     ),
 )
 ZERO = Situation(
-    _TEXT["run-key-value-0"],
-    _TEXT["zero"],
+    *_TEXT.situation("zero"),
     setting=_script(
         Op("put", "n", 1000, at=80),
         Op("cas", "n", (int("1000"), 0)),  # an equal value, but another object
@@ -100,38 +98,31 @@ ZERO = Situation(
     ),
 )
 EXPECTS_ZERO = Situation(
-    _TEXT["run-cas-expects-value"],
-    _TEXT["expects-zero"],
+    *_TEXT.situation("expects-zero"),
     setting=_script(
         Op("cas", "n", (0, 1), at=80), Op("put", "n", 0), Op("cas", "n", (0, 2)), Op("get", "n")
     ),
 )
 LOST_RESPONSE = Situation(
-    _TEXT["run-response-lost-so"],
-    _TEXT["lost-response"],
+    *_TEXT.situation("lost-response"),
     lambda at: [Cut("s1", "c1", 100, 20)],
     setting=_script(Op("cas", "lock", (None, "ann"), at=100), Op("get", "lock")),
 )
 LATE_REQUEST = Situation(
-    _TEXT["run-request-arrives-after"],
-    _TEXT["late-request"],
+    *_TEXT.situation("late-request"),
     lambda at: [Delay(150, "c1", "s1", 99, 5)],
     setting=_script(Op("put", "x", "a", at=100), Op("put", "x", "b"), Op("get", "x", at=300)),
 )
 RETRY_ELSEWHERE = Situation(
-    _TEXT["run-retry-reaches-next"],
-    _TEXT["retry-elsewhere"],
-    lambda at: [*_unanswered(at, 80), Crash("s1", at + 80)],
+    *_TEXT.situation("retry-elsewhere"), lambda at: [*_unanswered(at, 80), Crash("s1", at + 80)]
 )
 IDLE_FAILOVER = Situation(
-    _TEXT["run-leader-crashes-just"],
-    _TEXT["idle-failover"],
+    *_TEXT.situation("idle-failover"),
     lambda at: [Cut("s1", "s2", 106, 10), Cut("s1", "s3", 106, 10), Crash("s1", 112)],
     setting=SINGLE,
 )
 DEPOSED = Situation(
-    _TEXT["run-follower-hears-from"],
-    _TEXT["deposed"],
+    *_TEXT.situation("deposed"),
     lambda at: [
         Partition(("s1",), ("s2",), 100, 300),
         Cut("s1", "s3", 100, 100),
@@ -142,22 +133,19 @@ DEPOSED = Situation(
 
 # The write-ahead log
 
-STEADY = Situation(_TEXT["run-40-puts"], "", setting=replace(RUNS, cluster=partial(steady, NEVER)))
+STEADY = Situation(_TEXT.name("steady"), "", setting=replace(RUNS, cluster=partial(steady, NEVER)))
 BLACKOUT = Situation(
-    _TEXT["run-all-three-servers"],
-    _TEXT["blackout"],
+    *_TEXT.situation("blackout"),
     lambda at: _power_cycle(150, *SERVERS),
     setting=_script(Op("put", "x", "a", at=80), Op("put", "y", "b"), Op("get", "x", at=250)),
 )
 UNSYNCED = Situation(
-    _TEXT["run-follower-crashes-between"],
-    _TEXT["unsynced"],
+    *_TEXT.situation("unsynced"),
     lambda at: [DiskStall("s2", 100, 12), Crash("s2", 110), Restart("s2", 115)],
     setting=SINGLE,
 )
 OVERWRITTEN = Situation(
-    _TEXT["run-server-restarts-after"],
-    _TEXT["overwritten"],
+    *_TEXT.situation("overwritten"),
     lambda at: [
         Partition(("s1",), ("s2", "s3"), 95, 150),
         Partition(("c1",), SERVERS, 105, 300),  # so that the log ends with the replacement
@@ -166,61 +154,51 @@ OVERWRITTEN = Situation(
     setting=SINGLE,
 )
 SHORTENED = Situation(
-    _TEXT["run-server-restarts-after-many"],
-    _TEXT["shortened"],
+    *_TEXT.situation("shortened"),
     lambda at: [Partition(("s1",), ("s2", "s3"), 95, 150), *_power_cycle(340, *SERVERS)],
     setting=replace(RUNS, cluster=partial(with_a_burst, tuple(_puts(1)))),
 )
-VOTES = from_lab_11("run-follower-loses-power", "run-candidate-loses-power")
-COPIES = from_lab_11("run-follower-loses-power-leader", "run-leader-loses-power")
-LEADER_CHANGES = from_lab_11("run-follower-stale-log", "run-leader-changes-several")
+VOTES = from_lab_11(lab_11.FOLLOWER_LOSES_POWER_AFTER_VOTING, lab_11.CANDIDATE_LOSES_POWER)
+COPIES = from_lab_11(lab_11.FOLLOWER_LOSES_ENTRIES, lab_11.LEADER_LOSES_ENTRIES)
+LEADER_CHANGES = from_lab_11(lab_11.STALE_CANDIDATE, lab_11.LEADER_CHANGES_SEVERAL_TIMES)
 
 # Batching
 
-LOAD = Situation(_TEXT["run-three-bursts-32"], "", setting=BURSTY)
+LOAD = Situation(_TEXT.name("load"), "", setting=BURSTY)
 DEPOSED_WITH_A_BATCH = Situation(
-    _TEXT["run-leader-deposed-before"],
-    _TEXT["deposed-with-a-batch"],
-    lambda at: [Pause("s1", 97, 150)],
-    setting=SINGLE,
+    *_TEXT.situation("deposed-with-a-batch"), lambda at: [Pause("s1", 97, 150)], setting=SINGLE
 )
 FAR_BEHIND = Situation(
-    _TEXT["run-follower-96-entries"],
-    _TEXT["far-behind"],
+    *_TEXT.situation("far-behind"),
     lambda at: [Crash("s3", 90), Crash("s1", 250), Restart("s3", 250)],
     setting=BURSTY,
 )
 NEEDED_TO_COMMIT = replace(
-    FAR_BEHIND,
-    name=_TEXT["run-new-leader-needs"],
-    setting=replace(RUNS, cluster=repairing),
+    FAR_BEHIND, name=_TEXT.name("needed-to-commit"), setting=replace(RUNS, cluster=repairing)
 )
 
 # Snapshots
 
 GROWING = Situation(
-    _TEXT["run-40-puts-snapshots"], "", setting=replace(RUNS, cluster=partial(steady, OFTEN))
+    _TEXT.name("growing"), "", setting=replace(RUNS, cluster=partial(steady, OFTEN))
 )
 FOLLOWER_DOWN = replace(
-    GROWING, name=_TEXT["run-follower-stays-down"], faults=lambda at: [Crash("s3", 75)]
+    GROWING, name=_TEXT.name("follower-down"), faults=lambda at: [Crash("s3", 75)]
 )
 RESTART_FROM_SNAPSHOT = Situation(
-    _TEXT["run-all-servers-restart"],
-    _TEXT["restart-from-snapshot"],
+    *_TEXT.situation("restart-from-snapshot"),
     lambda at: [*_unanswered(at, 430), *_power_cycle(at + 420, *SERVERS)],
     setting=QUIET_AT_THE_END,
 )
 AHEAD_OF_SNAPSHOT = Situation(
-    _TEXT["run-follower-unapplied-entries"],
-    _TEXT["ahead-of-snapshot"],
+    *_TEXT.situation("ahead-of-snapshot"),
     lambda at: [*_power_cycle(215, "s2"), Crash("s1", 280)],
     setting=_script(
         *(replace(put, at=80) for put in _puts(10)), *(Op("get", f"k{i}", at=400) for i in (6, 7))
     ),
 )
 VOTE_AND_SNAPSHOT = Situation(
-    _TEXT["run-follower-votes-takes"],
-    _TEXT["vote-and-snapshot"],
+    *_TEXT.situation("vote-and-snapshot"),
     lambda at: [
         Cut("s1", "s3", 176, 14),  # s3 learns only in the next term that entry 8 is committed
         *_power_cycle(185, "s1"),
@@ -233,22 +211,19 @@ VOTE_AND_SNAPSHOT = Situation(
     setting=_script(*_puts(7)),
 )
 DURING_A_SNAPSHOT = Situation(
-    _TEXT["run-leader-loses-power"],
-    _TEXT["during-a-snapshot"],
+    *_TEXT.situation("during-a-snapshot"),
     lambda at, ms: _power_cycle(177 + ms, "s1"),
     after=(0.5, 1.5, 2.5),
     setting=VOTE_AND_SNAPSHOT.setting,
 )
 LEFT_BEHIND = Situation(
-    _TEXT["run-follower-needs-entries"],
-    _TEXT["left-behind"],
+    *_TEXT.situation("left-behind"),
     lambda at, ms: [Crash("s3", 75 + ms), Restart("s3", 370)],
     after=(0, 93),  # it lacks many discarded entries, or only the last one
     setting=_script(*_puts(18), Op("get", "k0", at=450)),
 )
 INSTALLS_AND_LEADS = Situation(
-    _TEXT["run-follower-installs-snapshot"],
-    _TEXT["installs-and-leads"],
+    *_TEXT.situation("installs-and-leads"),
     lambda at: [
         Crash("s2", 75),
         *_unanswered(at, 600),
@@ -259,8 +234,7 @@ INSTALLS_AND_LEADS = Situation(
     setting=QUIET_AT_THE_END,
 )
 LATE_SNAPSHOT = Situation(
-    _TEXT["run-snapshot-arrives-after"],
-    _TEXT["late-snapshot"],
+    *_TEXT.situation("late-snapshot"),
     # The first delay holds back s3's rejection, so that the second one hits the snapshot.
     lambda at: [
         Crash("s3", 75),
@@ -271,8 +245,7 @@ LATE_SNAPSHOT = Situation(
     setting=_script(*_puts(18), Op("put", "x", "a", at=450)),
 )
 SNAPSHOT_AFTER_RESTART = Situation(
-    _TEXT["run-late-snapshot-reaches"],
-    _TEXT["snapshot-after-restart"],
+    *_TEXT.situation("snapshot-after-restart"),
     lambda at: [
         *LATE_SNAPSHOT.faults(at),
         Delay(60, "s3", "s1", 470, 60),
@@ -283,22 +256,19 @@ SNAPSHOT_AFTER_RESTART = Situation(
     setting=_script(*_puts(16), Op("put", "x", "a", at=450), Op("put", "x", "b", at=660)),
 )
 MISSED_DELETE = Situation(
-    _TEXT["run-follower-misses-delete"],
-    _TEXT["missed-delete"],
+    *_TEXT.situation("missed-delete"),
     lambda at: [Crash("s2", 220), Restart("s2", 480), Crash("s1", 540)],
     setting=_script(
         *_puts(10), Op("delete", "k0"), *_puts(24)[10:], Op("get", "k0", to="s2", at=660)
     ),
 )
 LONG_BUT_WRONG = Situation(
-    _TEXT["run-deposed-leader-long"],
-    _TEXT["long-but-wrong"],
+    *_TEXT.situation("long-but-wrong"),
     lambda at: [Partition(("s1",), ("s2", "s3"), 95, 380)],
     setting=replace(RUNS, cluster=partial(with_a_burst, tuple(_puts(18)))),
 )
 NEW_LEADER_SENDS = Situation(
-    _TEXT["run-new-leader-sends"],
-    _TEXT["new-leader-sends"],
+    *_TEXT.situation("new-leader-sends"),
     lambda at: [Crash("s3", 75), Crash("s1", 380), Restart("s3", 380)],
     setting=LEFT_BEHIND.setting,
 )

@@ -13,11 +13,7 @@ _TEXT = feedback_text(__file__)
 # Generations ----------------------------------------------------------------------------------
 
 
-@hint(
-    "announces before it is durable",
-    _TEXT["announces-before-durable"],
-    "one owner",
-)
+@hint("announces before it is durable", _TEXT.hint("announces-before-durable"), "one owner")
 def announced_early(story: Story, verdict: Verdict) -> str | None:
     """A generation was told of, power failed before any sync ended, and it was issued again."""
     began = _issued_twice(story, verdict)
@@ -29,11 +25,7 @@ def announced_early(story: Story, verdict: Verdict) -> str | None:
     return f"power failed at {down:,.0f} ms, before any sync had finished"
 
 
-@hint(
-    "counts from the beginning",
-    _TEXT["counts-from-beginning"],
-    "one owner",
-)
+@hint("counts from the beginning", _TEXT.hint("counts-from-beginning"), "one owner")
 def counts_anew(story: Story, verdict: Verdict) -> str | None:
     """The same, although there was time enough for a sync."""
     began = _issued_twice(story, verdict)
@@ -65,11 +57,7 @@ def _robbed(story: Story, verdict: Verdict) -> tuple[int, str] | None:
     return None
 
 
-@hint(
-    "counts old confirmations",
-    _TEXT["counts-old-confirmations"],
-    "one owner",
-)
+@hint("counts old confirmations", _TEXT.hint("counts-old-confirmations"), "one owner")
 def old_confirmation(story: Story, verdict: Verdict) -> str | None:
     """A confirmation of an older generation came just before."""
     robbed = _robbed(story, verdict)
@@ -86,12 +74,7 @@ def old_confirmation(story: Story, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "a join starts no session",
-    _TEXT["join-starts-no-session"],
-    "one owner",
-    "served",
-)
+@hint("a join starts no session", _TEXT.hint("join-starts-no-session"), "one owner", "served")
 def _no_session(story: Story, verdict: Verdict) -> str | None:
     """A member whose last message was its join was removed too early, or never."""
     book = story.book
@@ -109,11 +92,7 @@ def _no_session(story: Story, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "does not renew sessions",
-    _TEXT["does-not-renew-sessions"],
-    "one owner",
-)
+@hint("does not renew sessions", _TEXT.hint("does-not-renew-sessions"), "one owner")
 def evicted_alive(story: Story, verdict: Verdict) -> str | None:
     """The old owner was put out although it had been heard of."""
     robbed = _robbed(story, verdict)
@@ -132,11 +111,7 @@ def evicted_alive(story: Story, verdict: Verdict) -> str | None:
     )
 
 
-@hint(
-    "gives away what is still held",
-    _TEXT["gives-away-what-still-held"],
-    "one owner",
-)
+@hint("gives away what is still held", _TEXT.hint("gives-away-what-still-held"), "one owner")
 def given_away(story: Story, verdict: Verdict) -> str | None:
     """The old owner was asked, or not even that, and had not answered."""
     robbed = _robbed(story, verdict)
@@ -152,11 +127,7 @@ def given_away(story: Story, verdict: Verdict) -> str | None:
     return f"{holder} was asked to revoke it at {asked[-1].time:,.0f} ms, and {then}"
 
 
-@hint(
-    "two at work",
-    _TEXT["two-work"],
-    "one owner",
-)
+@hint("two at work", _TEXT.hint("two-at-work"), "one owner")
 def two_at_work(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 
@@ -164,11 +135,7 @@ def two_at_work(_story: Story, _verdict: Verdict) -> str | None:
 # Commits --------------------------------------------------------------------------------------
 
 
-@hint(
-    "accepts what is stale",
-    _TEXT["accepts-what-stale"],
-    "commits",
-)
+@hint("accepts what is stale", _TEXT.hint("accepts-what-stale"), "commits")
 def stale(story: Story, verdict: Verdict) -> str | None:
     """A commit of an older generation was accepted."""
     if ", of generation " not in verdict.sentence:
@@ -177,21 +144,13 @@ def stale(story: Story, verdict: Verdict) -> str | None:
     return f"generation {story.book.newest} had begun at {begun:,.0f} ms without that member"
 
 
-@hint(
-    "accepts what is not owned",
-    _TEXT["accepts-what-not-owned"],
-    "commits",
-)
+@hint("accepts what is not owned", _TEXT.hint("accepts-what-not-owned"), "commits")
 def not_owned(story: Story, verdict: Verdict) -> str | None:
     """A member of the current generation committed what another one owns."""
     return "" if "moved the offset" in verdict.sentence else None
 
 
-@hint(
-    "refuses its owner",
-    _TEXT["refuses-owner"],
-    "commits",
-)
+@hint("refuses its owner", _TEXT.hint("refuses-owner"), "commits")
 def refused(_story: Story, verdict: Verdict) -> str | None:
     """The owner's commit was refused or not answered."""
     return "" if "'s commit of p" in verdict.sentence else None
@@ -213,11 +172,7 @@ def _forgotten(story: Story, verdict: Verdict) -> tuple[Act, float, float] | Non
     return None
 
 
-@hint(
-    "answers before it is durable",
-    _TEXT["answers-before-durable"],
-    "commits",
-)
+@hint("answers before it is durable", _TEXT.hint("answers-before-durable"), "commits")
 def told_early(story: Story, verdict: Verdict) -> str | None:
     """A commit was acknowledged, and power failed before a sync had ended that covers it."""
     found = _forgotten(story, verdict)
@@ -229,11 +184,7 @@ def told_early(story: Story, verdict: Verdict) -> str | None:
     return f"power failed at {down:,.0f} ms, and no sync had finished since that commit arrived"
 
 
-@hint(
-    "forgets offsets",
-    _TEXT["forgets-offsets"],
-    "commits",
-)
+@hint("forgets offsets", _TEXT.hint("forgets-offsets"), "commits")
 def forgot(story: Story, verdict: Verdict) -> str | None:
     """A commit was acknowledged, and the coordinator restarted since."""
     found = _forgotten(story, verdict)
@@ -242,11 +193,7 @@ def forgot(story: Story, verdict: Verdict) -> str | None:
     return f"coord stopped at {found[2]:,.0f} ms"
 
 
-@hint(
-    "goes back",
-    _TEXT["goes-back"],
-    "commits",
-)
+@hint("goes back", _TEXT.hint("goes-back"), "commits")
 def went_back(story: Story, verdict: Verdict) -> str | None:
     """An older commit of the same owner came later."""
     found = _forgotten(story, verdict)
@@ -262,11 +209,7 @@ def went_back(story: Story, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "wrong offset",
-    _TEXT["wrong-offset"],
-    "commits",
-)
+@hint("wrong offset", _TEXT.hint("wrong-offset"), "commits")
 def wrong_offset(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 
@@ -274,11 +217,7 @@ def wrong_offset(_story: Story, _verdict: Verdict) -> str | None:
 # Nobody at work -------------------------------------------------------------------------------
 
 
-@hint(
-    "asks in another generation",
-    _TEXT["asks-another-generation"],
-    "served",
-)
+@hint("asks in another generation", _TEXT.hint("asks-in-another-generation"), "served")
 def wrong_generation(story: Story, _verdict: Verdict) -> str | None:
     """A member was asked in a generation that it cannot know."""
     book = Book()
@@ -293,11 +232,7 @@ def wrong_generation(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "waits for the dead",
-    _TEXT["waits-dead"],
-    "served",
-)
+@hint("waits for the dead", _TEXT.hint("waits-for-dead"), "served")
 def waits_for_dead(story: Story, _verdict: Verdict) -> str | None:
     """Somebody was asked to give back, died, and no generation has begun since."""
     began = story.book.begun.get(story.book.newest, 0.0)
@@ -312,11 +247,7 @@ def waits_for_dead(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "does not hear goodbyes",
-    _TEXT["does-not-hear-goodbyes"],
-    "served",
-)
+@hint("does not hear goodbyes", _TEXT.hint("does-not-hear-goodbyes"), "served")
 def deaf_to_goodbyes(story: Story, _verdict: Verdict) -> str | None:
     """The last owner had left, and its partitions were not given out."""
     for act in reversed(story.found("got", "leave")):
@@ -326,11 +257,7 @@ def deaf_to_goodbyes(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "says it once",
-    _TEXT["says-once"],
-    "served",
-)
+@hint("says it once", _TEXT.hint("says-once"), "served")
 def said_once(story: Story, _verdict: Verdict) -> str | None:
     """A message of the protocol was lost and not sent again."""
     for row in story.trace.rows:
@@ -352,10 +279,6 @@ def said_once(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "nobody is given it",
-    _TEXT["nobody-given"],
-    "served",
-)
+@hint("nobody is given it", _TEXT.hint("nobody-given"), "served")
 def nobody(_story: Story, _verdict: Verdict) -> str | None:
     return ""

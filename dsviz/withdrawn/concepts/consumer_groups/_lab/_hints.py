@@ -16,54 +16,32 @@ from dsviz.withdrawn.concepts.consumer_groups._lab._hint_facts import Story, hin
 _TEXT = feedback_text(__file__)
 
 
-@hint(
-    "error",
-    _TEXT["error"],
-    "no errors",
-)
+@hint("error", _TEXT.hint("error"), "no errors")
 def raised(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 
 
-@hint("form", _TEXT["form"], "well formed")
+@hint("form", _TEXT.hint("form"), "well formed")
 def malformed(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 
 
-@hint(
-    "moves too much",
-    _TEXT["moves-too-much"],
-    "balanced",
-    "dealt well",
-)
+@hint("moves too much", _TEXT.hint("moves-too-much"), "balanced", "dealt well")
 def moves(_story: Story, verdict: Verdict) -> str | None:
     return "" if "suffice" in verdict.sentence else None
 
 
-@hint(
-    "deals badly",
-    _TEXT["deals-badly"],
-    "balanced",
-    "dealt well",
-)
+@hint("deals badly", _TEXT.hint("deals-badly"), "balanced", "dealt well")
 def deals(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 
 
-@hint(
-    "asks for everything",
-    _TEXT["asks-everything"],
-    "asks for little",
-)
+@hint("asks for everything", _TEXT.hint("asks-for-everything"), "asks for little")
 def everything(_story: Story, verdict: Verdict) -> str | None:
     return "" if "got it again" in verdict.sentence or "got it" in verdict.sentence else None
 
 
-@hint(
-    "begins without a reason",
-    _TEXT["begins-without-reason"],
-    "asks for little",
-)
+@hint("begins without a reason", _TEXT.hint("begins-without-reason"), "asks for little")
 def without_reason(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 

@@ -10,21 +10,12 @@ from dsviz.withdrawn.concepts.consumer_groups._lab._hint_facts import Story, hin
 _TEXT = feedback_text(__file__)
 
 
-@hint(
-    "commits what it has fetched",
-    _TEXT["commits-what-fetched"],
-    "own partitions",
-)
+@hint("commits what it has fetched", _TEXT.hint("commits-what-fetched"), "own partitions")
 def fetched(_story: Story, verdict: Verdict) -> str | None:
     return "" if " committed offset " in verdict.sentence else None
 
 
-@hint(
-    "obeys old messages",
-    _TEXT["obeys-old-messages"],
-    "own partitions",
-    "goes on",
-)
+@hint("obeys old messages", _TEXT.hint("obeys-old-messages"), "own partitions", "goes on")
 def old_assignment(story: Story, _verdict: Verdict) -> str | None:
     """An assignment came that is not newer than what its member had heard of."""
     newest: dict[str, int] = {}
@@ -40,11 +31,7 @@ def old_assignment(story: Story, _verdict: Verdict) -> str | None:
     return found
 
 
-@hint(
-    "takes back what it gave",
-    _TEXT["takes-back-what-gave"],
-    "own partitions",
-)
+@hint("takes back what it gave", _TEXT.hint("takes-back-what-gave"), "own partitions")
 def taken_back(story: Story, _verdict: Verdict) -> str | None:
     """The assignment of a generation came after a request of that generation."""
     act = story.act
@@ -67,7 +54,7 @@ def taken_back(story: Story, _verdict: Verdict) -> str | None:
 
 @hint(
     "takes back what a repeated assignment lists",
-    _TEXT["takes-back-what-repeated-assignment"],
+    _TEXT.hint("takes-back-what-repeated-assignment-lists"),
     "own partitions",
 )
 def _repeated_assignment(story: Story, verdict: Verdict) -> str | None:
@@ -87,11 +74,7 @@ def _repeated_assignment(story: Story, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "takes records of the past",
-    _TEXT["takes-records-past"],
-    "own partitions",
-)
+@hint("takes records of the past", _TEXT.hint("takes-records-of-past"), "own partitions")
 def old_records(story: Story, _verdict: Verdict) -> str | None:
     """The record came when the partition had been given back."""
     act = story.act
@@ -106,11 +89,7 @@ def old_records(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "goes on outside",
-    _TEXT["goes-outside"],
-    "own partitions",
-)
+@hint("goes on outside", _TEXT.hint("goes-on-outside"), "own partitions")
 def goes_on_outside(story: Story, verdict: Verdict) -> str | None:
     """It had been told that the group had gone on."""
     if "it had been removed" in verdict.sentence:
@@ -124,23 +103,14 @@ def goes_on_outside(story: Story, verdict: Verdict) -> str | None:
     return f"it had been told at {out[-1].time:,.0f} ms that it had been removed, and rejoined"
 
 
-@hint(
-    "works on",
-    _TEXT["works"],
-    "own partitions",
-)
+@hint("works on", _TEXT.hint("works-on"), "own partitions")
 def works_on(_story: Story, verdict: Verdict) -> str | None:
     """It worked on what it had given back, or lost."""
     gone = ("had revoked it", "had lost it in an assignment")
     return "" if any(words in verdict.sentence for words in gone) else None
 
 
-@hint(
-    "starts over",
-    _TEXT["starts-over"],
-    "own partitions",
-    "goes on",
-)
+@hint("starts over", _TEXT.hint("starts-over"), "own partitions", "goes on")
 def starts_over(story: Story, verdict: Verdict) -> str | None:
     """A new assignment made it begin anew with a partition that it kept."""
     act = story.act
@@ -159,29 +129,18 @@ def starts_over(story: Story, verdict: Verdict) -> str | None:
     )
 
 
-@hint(
-    "generation",
-    _TEXT["generation"],
-    "own partitions",
-)
+@hint("generation", _TEXT.hint("generation"), "own partitions")
 def wrong_generation(_story: Story, verdict: Verdict) -> str | None:
     return "" if " instead of " in verdict.sentence else None
 
 
-@hint(
-    "begins elsewhere",
-    _TEXT["begins-elsewhere"],
-    "own partitions",
-)
+@hint("begins elsewhere", _TEXT.hint("begins-elsewhere"), "own partitions")
 def begins_elsewhere(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 
 
 @hint(
-    "gives back before it commits",
-    _TEXT["gives-back-before-commits"],
-    "hands over",
-    "goes on",
+    "gives back before it commits", _TEXT.hint("gives-back-before-commits"), "hands over", "goes on"
 )
 def commits_later(story: Story, verdict: Verdict) -> str | None:
     """What was done of a partition was not committed when it was given back."""
@@ -204,21 +163,12 @@ def commits_later(story: Story, verdict: Verdict) -> str | None:
     )
 
 
-@hint(
-    "does not confirm",
-    _TEXT["does-not-confirm"],
-    "hands over",
-)
+@hint("does not confirm", _TEXT.hint("does-not-confirm"), "hands over")
 def silent(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 
 
-@hint(
-    "obeys old requests",
-    _TEXT["obeys-old-requests"],
-    "goes on",
-    "hands over",
-)
+@hint("obeys old requests", _TEXT.hint("obeys-old-requests"), "goes on", "hands over")
 def old_request(story: Story, verdict: Verdict) -> str | None:
     """A request of an older generation came, and the partition stood still after it."""
     newest: dict[str, int] = {}
@@ -236,11 +186,7 @@ def old_request(story: Story, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "gives up when refused",
-    _TEXT["gives-up-when-refused"],
-    "goes on",
-)
+@hint("gives up when refused", _TEXT.hint("gives-up-when-refused"), "goes on")
 def gives_up(story: Story, verdict: Verdict) -> str | None:
     """A commit of an older generation was refused, and its member did nothing after that."""
     if "processed none of its records" not in verdict.sentence:
@@ -251,11 +197,7 @@ def gives_up(story: Story, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "stops everything",
-    _TEXT["stops-everything"],
-    "goes on",
-)
+@hint("stops everything", _TEXT.hint("stops-everything"), "goes on")
 def stopped(story: Story, verdict: Verdict) -> str | None:
     """It stopped when it was asked for others."""
     if "processed none of its records" not in verdict.sentence:
@@ -267,28 +209,16 @@ def stopped(story: Story, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "twice",
-    _TEXT["twice"],
-    "goes on",
-)
+@hint("twice", _TEXT.hint("twice"), "goes on")
 def twice(_story: Story, verdict: Verdict) -> str | None:
     return "" if "processed by" in verdict.sentence else None
 
 
-@hint(
-    "does not go on",
-    _TEXT["does-not-go"],
-    "goes on",
-)
+@hint("does not go on", _TEXT.hint("does-not-go-on"), "goes on")
 def stands(_story: Story, _verdict: Verdict) -> str | None:
     return ""
 
 
-@hint(
-    "leaves one out",
-    _TEXT["leaves-one-out"],
-    "nothing lost",
-)
+@hint("leaves one out", _TEXT.hint("leaves-one-out"), "nothing lost")
 def left_out(_story: Story, _verdict: Verdict) -> str | None:
     return ""

@@ -40,11 +40,7 @@ from dsviz.withdrawn.concepts.quorum._lab._hints_versions import (
 _TEXT = feedback_text(__file__)
 
 
-@hint(
-    "waits for every replica",
-    _TEXT["waits-every-replica"],
-    "answers",
-)
+@hint("waits for every replica", _TEXT.hint("waits-for-every-replica"), "answers")
 def waits_for_all(register: Register, verdict: Verdict) -> str | None:
     """A majority had answered, and the coordinator still waited."""
     for op in (register.ops[i] for i in verdict.operations):
@@ -59,11 +55,7 @@ def waits_for_all(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "asks once",
-    _TEXT["asks-once"],
-    "answers",
-)
+@hint("asks once", _TEXT.hint("asks-once"), "answers")
 def asks_once(register: Register, verdict: Verdict) -> str | None:
     """The coordinator asked each replica once and then waited for ever."""
     for op in (register.ops[i] for i in verdict.operations):
@@ -73,11 +65,7 @@ def asks_once(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "gives up",
-    _TEXT["gives-up"],
-    "answers",
-)
+@hint("gives up", _TEXT.hint("gives-up"), "answers")
 def gives_up(register: Register, verdict: Verdict) -> str | None:
     """The coordinator asked again for a while and then no more."""
     for op in (register.ops[i] for i in verdict.operations):
@@ -101,11 +89,7 @@ def _last_phase(register: Register, op: Served) -> tuple[float, list[float]]:
     return since, [time for time in asked if time >= round(since, 3)]
 
 
-@hint(
-    "error",
-    _TEXT["error"],
-    "no errors",
-)
+@hint("error", _TEXT.hint("error"), "no errors")
 def raised(register: Register, verdict: Verdict) -> str | None:
     """A handler raised."""
     return ""

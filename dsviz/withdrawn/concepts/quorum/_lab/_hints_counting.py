@@ -18,11 +18,7 @@ from dsviz.withdrawn.concepts.quorum._lab._hint_words import (
 _TEXT = feedback_text(__file__)
 
 
-@hint(
-    "counted for another operation",
-    _TEXT["counted-another-operation"],
-    SAFETY,
-)
+@hint("counted for another operation", _TEXT.hint("counted-for-another-operation"), SAFETY)
 def counted_for_another(register: Register, verdict: Verdict) -> str | None:
     """M2: an operation was answered thanks to a message that another operation had asked for."""
     for op in answered(register):
@@ -41,11 +37,7 @@ def counted_for_another(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "answer of an earlier phase",
-    _TEXT["answer-earlier-phase"],
-    SAFETY,
-)
+@hint("answer of an earlier phase", _TEXT.hint("answer-of-earlier-phase"), SAFETY)
 def counted_for_another_phase(register: Register, verdict: Verdict) -> str | None:
     """The first phase's late answers were counted as acknowledgments of the second."""
     for op in answered(register):
@@ -63,11 +55,7 @@ def counted_for_another_phase(register: Register, verdict: Verdict) -> str | Non
     return None
 
 
-@hint(
-    "one replica counted twice",
-    _TEXT["one-replica-counted-twice"],
-    SAFETY,
-)
+@hint("one replica counted twice", _TEXT.hint("one-replica-counted-twice"), SAFETY)
 def counted_twice(register: Register, verdict: Verdict) -> str | None:
     """A duplicated acknowledgment was counted as two replicas."""
     for op in answered(register):
@@ -83,11 +71,7 @@ def counted_twice(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "sets that do not meet",
-    _TEXT["sets-do-not-meet"],
-    SAFETY,
-)
+@hint("sets that do not meet", _TEXT.hint("sets-do-not-meet"), SAFETY)
 def disjoint(register: Register, verdict: Verdict) -> str | None:
     """M5: the replicas that stored a write and those that a read heard have none in common."""
     ops = involved(register, verdict)
@@ -103,11 +87,7 @@ def disjoint(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "fewer than a majority",
-    _TEXT["fewer-than-majority"],
-    SAFETY,
-)
+@hint("fewer than a majority", _TEXT.hint("fewer-than-majority"), SAFETY)
 def too_few(register: Register, verdict: Verdict) -> str | None:
     """A write was answered before a majority had stored it."""
     for op in involved(register, verdict):
@@ -120,11 +100,7 @@ def too_few(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "write-back not awaited",
-    _TEXT["write-back-not-awaited"],
-    SAFETY,
-)
+@hint("write-back not awaited", _TEXT.hint("write-back-not-awaited"), SAFETY)
 def write_back_not_awaited(register: Register, verdict: Verdict) -> str | None:
     """A read sent the newest version back, but answered before a majority had it."""
     for read in involved(register, verdict):
@@ -140,11 +116,7 @@ def write_back_not_awaited(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "new, then old",
-    _TEXT["new-then-old"],
-    SAFETY,
-)
+@hint("new, then old", _TEXT.hint("new-then-old"), SAFETY)
 def inversion(register: Register, verdict: Verdict) -> str | None:
     """M1: a read returned a version that fewer than a majority held."""
     for read in involved(register, verdict):

@@ -20,11 +20,7 @@ from dsviz.withdrawn.concepts.quorum._lab._hint_words import (
 _TEXT = feedback_text(__file__)
 
 
-@hint(
-    "acknowledged before it was durable",
-    _TEXT["acknowledged-before-was-durable"],
-    SAFETY,
-)
+@hint("acknowledged before it was durable", _TEXT.hint("acknowledged-before-was-durable"), SAFETY)
 def lost_power(register: Register, verdict: Verdict) -> str | None:
     """M6: a replica acknowledged a version, and a power loss erased it."""
     for op in involved(register, verdict):
@@ -42,11 +38,7 @@ def lost_power(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "forgotten at a restart",
-    _TEXT["forgotten-restart"],
-    SAFETY,
-)
+@hint("forgotten at a restart", _TEXT.hint("forgotten-at-restart"), SAFETY)
 def forgot(register: Register, verdict: Verdict) -> str | None:
     """A replica restarted and answered as if it had never stored anything."""
     for op in involved(register, verdict):
@@ -81,11 +73,7 @@ def _numbers(value: Any) -> Iterator[float]:
             yield from _numbers(item)
 
 
-@hint(
-    "version from a clock",
-    _TEXT["version-from-clock"],
-    SAFETY,
-)
+@hint("version from a clock", _TEXT.hint("version-from-clock"), SAFETY)
 def version_is_a_clock(register: Register, verdict: Verdict) -> str | None:
     """M3: a number that travels with a value is the coordinator's local time."""
     for op in register.ops.values():
@@ -107,11 +95,7 @@ def version_is_a_clock(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "counter reused",
-    _TEXT["counter-reused"],
-    SAFETY,
-)
+@hint("counter reused", _TEXT.hint("counter-reused"), SAFETY)
 def skipped_phase_one(register: Register, verdict: Verdict) -> str | None:
     """M4: a write was sent to replicas before its coordinator had heard from any."""
     for op in writes(register):
@@ -170,11 +154,7 @@ def _candidates(row: tuple[Any, ...]) -> list[Any]:
     return found
 
 
-@hint(
-    "one version, two values",
-    _TEXT["one-version-two-values"],
-    SAFETY,
-)
+@hint("one version, two values", _TEXT.hint("one-version-two-values"), SAFETY)
 def version_twice(register: Register, verdict: Verdict) -> str | None:
     """The same version travels with two values of one key."""
     first: dict[Any, Served] = {}
@@ -193,11 +173,7 @@ def _shown(version: Any) -> str:
     return repr(version).replace("'", "")
 
 
-@hint(
-    "older overwrote newer",
-    _TEXT["older-overwrote-newer"],
-    SAFETY,
-)
+@hint("older overwrote newer", _TEXT.hint("older-overwrote-newer"), SAFETY)
 def overwritten(register: Register, verdict: Verdict) -> str | None:
     """A replica replaced a version by an older one that came later."""
     by_value = {op.value: op for op in writes(register)}
@@ -229,11 +205,7 @@ def _answers_with(register: Register, replica: str, since: float, op: Served) ->
     )
 
 
-@hint(
-    "answered with something older",
-    _TEXT["answered-something-older"],
-    SAFETY,
-)
+@hint("answered with something older", _TEXT.hint("answered-with-something-older"), SAFETY)
 def went_back(register: Register, verdict: Verdict) -> str | None:
     """A replica had got a version and answered a read without it."""
     ops = involved(register, verdict)
@@ -250,11 +222,7 @@ def went_back(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "keys mixed up",
-    _TEXT["keys-mixed-up"],
-    SAFETY,
-)
+@hint("keys mixed up", _TEXT.hint("keys-mixed-up"), SAFETY)
 def keys_mixed(register: Register, verdict: Verdict) -> str | None:
     """A read returned a value that was written to another key."""
     keys = {op.value: op.key for op in writes(register)}
@@ -264,12 +232,7 @@ def keys_mixed(register: Register, verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "fail that was no failure",
-    _TEXT["fail-was-no-failure"],
-    SAFETY,
-    "answers",
-)
+@hint("fail that was no failure", _TEXT.hint("fail-was-no-failure"), SAFETY, "answers")
 def false_fail(register: Register, verdict: Verdict) -> str | None:
     """A write was reported as failed although it had been sent to replicas."""
     for op in register.ops.values():

@@ -39,36 +39,31 @@ def hint(name: str, advice: str, *properties: str) -> Callable[[Find], Hint]:
     return make
 
 
-@hint("error", _TEXT["error"], "no errors")
+@hint("error", _TEXT.hint("error"), "no errors")
 def raised_at_start(story: Story, verdict: Verdict) -> str | None:
     """A start after the first one raised, in which only the disk can be different."""
     return "" if verdict.at in story.starts[1:] else None
 
 
-@hint("error", _TEXT["error-2"], "no errors")
+@hint("error", _TEXT.hint("error-2"), "no errors")
 def raised(_story: Story, _verdict: Verdict) -> str | None:
     """A handler raised."""
     return ""
 
 
-@hint("log alone", _TEXT["log-alone"], journal.NAME)
+@hint("log alone", _TEXT.hint("log-alone"), journal.NAME)
 def log_alone(_story: Story, verdict: Verdict) -> str | None:
     """The log by itself told somebody too early."""
     return "" if "told" in verdict.sentence and "failed" not in verdict.sentence else None
 
 
-@hint("log alone, failed", _TEXT["log-alone-failed"], journal.NAME)
+@hint("log alone, failed", _TEXT.hint("log-alone-failed"), journal.NAME)
 def log_alone_failed(_story: Story, verdict: Verdict) -> str | None:
     """The log by itself went on after a failed sync."""
     return "" if "failed" in verdict.sentence else None
 
 
-@hint(
-    "went on after a failed sync",
-    _TEXT["went-after-failed-sync"],
-    *LOST,
-    "answers",
-)
+@hint("went on after a failed sync", _TEXT.hint("went-on-after-failed-sync"), *LOST, "answers")
 def went_on(story: Story, _verdict: Verdict) -> str | None:
     """A sync failed, and the database did not stop."""
     for at in story.errors:
@@ -77,11 +72,7 @@ def went_on(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "builds on the page cache",
-    _TEXT["builds-page-cache"],
-    *LOST,
-)
+@hint("builds on the page cache", _TEXT.hint("builds-on-page-cache"), *LOST)
 def on_the_cache(story: Story, _verdict: Verdict) -> str | None:
     """A sync of the log failed, and the power failed after the next start."""
     failed = next((at for at, names in story.failed if _of_log(names)), None)
@@ -96,11 +87,7 @@ def on_the_cache(story: Story, _verdict: Verdict) -> str | None:
     )
 
 
-@hint(
-    "started from a rotten log",
-    _TEXT["started-from-rotten-log"],
-    *LOST,
-)
+@hint("started from a rotten log", _TEXT.hint("started-from-rotten-log"), *LOST)
 def rotten(story: Story, verdict: Verdict) -> str | None:
     """A bit of a durable record flipped, and the database dropped what stood behind it."""
     rot = [fault for fault in story.trace.faults if isinstance(fault, BitRot)]
@@ -113,11 +100,7 @@ def rotten(story: Story, verdict: Verdict) -> str | None:
     )
 
 
-@hint(
-    "applied twice",
-    _TEXT["applied-twice"],
-    *LOST,
-)
+@hint("applied twice", _TEXT.hint("applied-twice"), *LOST)
 def twice(story: Story, _verdict: Verdict) -> str | None:
     """An account has seen more transfers than were sent, and no torn page explains it."""
     audit = story.wrong
@@ -134,10 +117,7 @@ def twice(story: Story, _verdict: Verdict) -> str | None:
 
 
 @hint(
-    "writes behind a damaged record",
-    _TEXT["writes-behind-damaged-record"],
-    *LOST,
-    "answers",
+    "writes behind a damaged record", _TEXT.hint("writes-behind-damaged-record"), *LOST, "answers"
 )
 def behind_garbage(story: Story, _verdict: Verdict) -> str | None:
     """After a restart the log goes on in the same file, behind what was not durable."""
@@ -157,11 +137,7 @@ def behind_garbage(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "numbers records anew",
-    _TEXT["numbers-records-anew"],
-    *LOST,
-)
+@hint("numbers records anew", _TEXT.hint("numbers-records-anew"), *LOST)
 def numbers_anew(story: Story, _verdict: Verdict) -> str | None:
     """What came after a restart has no effect."""
     audit = story.wrong
@@ -177,11 +153,7 @@ def numbers_anew(story: Story, _verdict: Verdict) -> str | None:
     )
 
 
-@hint(
-    "refuses a torn tail",
-    _TEXT["refuses-torn-tail"],
-    "answers",
-)
+@hint("refuses a torn tail", _TEXT.hint("refuses-torn-tail"), "answers")
 def refuses(story: Story, _verdict: Verdict) -> str | None:
     """The database stopped at its start although nothing durable was damaged."""
     for at, error in () if story.errors else story.crashes:  # a failed sync can leave real holes
@@ -209,7 +181,7 @@ def _of_log(names: str) -> bool:
 
 @hint(
     "acknowledges what the sync did not cover",
-    _TEXT["acknowledges-what-sync-did-not"],
+    _TEXT.hint("acknowledges-what-sync-did-not-cover"),
     *LOST,
 )
 def boarded_late(story: Story, _verdict: Verdict) -> str | None:
@@ -224,9 +196,7 @@ def boarded_late(story: Story, _verdict: Verdict) -> str | None:
 
 
 @hint(
-    "acknowledges before the log is durable",
-    _TEXT["acknowledges-before-log-durable"],
-    *LOST,
+    "acknowledges before the log is durable", _TEXT.hint("acknowledges-before-log-durable"), *LOST
 )
 def told_too_early(story: Story, _verdict: Verdict) -> str | None:
     """Acknowledged before any sync."""
@@ -239,11 +209,7 @@ def told_too_early(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "forgets the log too early",
-    _TEXT["forgets-log-too-early"],
-    *LOST,
-)
+@hint("forgets the log too early", _TEXT.hint("forgets-log-too-early"), *LOST)
 def log_first(story: Story, _verdict: Verdict) -> str | None:
     """The log was emptied, durably, before the pages were durable."""
     emptied: str | None = None
@@ -263,7 +229,7 @@ def log_first(story: Story, _verdict: Verdict) -> str | None:
 
 @hint(
     "moves the redo point before the pages are durable",
-    _TEXT["moves-redo-point-before-pages"],
+    _TEXT.hint("moves-redo-point-before-pages-durable"),
     *LOST,
 )
 def root_first(story: Story, _verdict: Verdict) -> str | None:
@@ -279,11 +245,7 @@ def root_first(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "never syncs the pages",
-    _TEXT["never-syncs-pages"],
-    *LOST,
-)
+@hint("never syncs the pages", _TEXT.hint("never-syncs-pages"), *LOST)
 def pages_in_cache(story: Story, _verdict: Verdict) -> str | None:
     """The root was switched, the pages were written and never synced."""
     acts = story.checkpoint()
@@ -295,11 +257,7 @@ def pages_in_cache(story: Story, _verdict: Verdict) -> str | None:
     return None
 
 
-@hint(
-    "leaves a hole",
-    _TEXT["leaves-hole"],
-    *LOST,
-)
+@hint("leaves a hole", _TEXT.hint("leaves-hole"), *LOST)
 def hole(story: Story, _verdict: Verdict) -> str | None:
     """A transfer is missing, and later ones are there."""
     audit = story.wrong
@@ -327,11 +285,7 @@ def _hole(audit: Audit) -> tuple[Operation, Operation] | None:
     return None
 
 
-@hint(
-    "believes half a record",
-    _TEXT["believes-half-record"],
-    *LOST,
-)
+@hint("believes half a record", _TEXT.hint("believes-half-record"), *LOST)
 def half_record(story: Story, _verdict: Verdict) -> str | None:
     """Power failed while the log was being written, and what is left explains nothing."""
     rot = [fault for fault in story.trace.faults if isinstance(fault, BitRot)]
@@ -354,11 +308,7 @@ def _pages_written(story: Story) -> list[float]:
     return [] if acts and acts[-1][1] == "sync" else [at for at, act in acts if act == "write"]
 
 
-@hint(
-    "believes half a page",
-    _TEXT["believes-half-page"],
-    *LOST,
-)
+@hint("believes half a page", _TEXT.hint("believes-half-page"), *LOST)
 def half_page(story: Story, _verdict: Verdict) -> str | None:
     """Power failed while the pages were being written."""
     written = _pages_written(story)
@@ -370,11 +320,7 @@ def half_page(story: Story, _verdict: Verdict) -> str | None:
     )
 
 
-@hint(
-    "one sync for each",
-    _TEXT["one-sync-each"],
-    "shares syncs",
-)
+@hint("one sync for each", _TEXT.hint("one-sync-for-each"), "shares syncs")
 def own_sync(story: Story, verdict: Verdict) -> str | None:
     """Transfers wait for each other's syncs."""
     return "" if verdict.status == "violated" else None

@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.write_ahead_log.lab._cluster import BEGIN, BODY, FSYNC, HOP, SOON, transfers
 from dsviz.concepts.write_ahead_log.lab._properties import ANSWERED, DAMAGE, JOURNALED
-from dsviz.content._wording import feedback_text
 from dsviz.grading.lab import Case, Classes
 from dsviz.sim.faults import DiskFailure, Fault
 from dsviz.sim.network import Network
@@ -16,7 +15,6 @@ from dsviz.sim.open_loop import OpenLoop
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-_TEXT = feedback_text(__file__)
 NAME = JOURNALED
 
 
@@ -54,7 +52,7 @@ def durable_before_told(trace: Trace) -> Verdict:
             label = DAMAGE if op.f == "unseal" else "" if op.status == "ok" else ANSWERED
             at = op.return_ms or op.call_ms
             return Verdict(NAME, "violated", sentence, at, (), (op.id,), label)
-    return Verdict(NAME, "ok", _TEXT["ok-every-acknowledged-record"])
+    return Verdict(NAME, "ok", "Every acknowledged record was on disk.")
 
 
 def _unsealed(hit: str, body: object) -> str:
