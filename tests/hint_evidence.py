@@ -12,6 +12,11 @@ from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading.run import run_check
 from dsviz.grading.source import compiled, executed
 
+HEADER = (
+    "# Written by `make matrix`: which failures each hint fits. "
+    "To reword a hint, see feedback.toml."
+)
+
 
 def _first_failures(answer):
     """Yield the first graded check that fails, and the check of the answer's step."""
@@ -43,7 +48,7 @@ def hint_evidence(lab):
             by_id = "advice" in answer.about
             if hint and (message in hint or (hint[:15] in message and not by_id)):
                 found[key_of(lab, hint)][mark.verdict.check] |= parts
-    lines = ["# Written by `make matrix`: the violations and the methods that each hint is about."]
+    lines = [HEADER]
     for hint, verdicts in sorted(found.items()):
         lines += ["", f"[{_toml(hint)}]"]
         lines += [f"{_toml(name)} = {_toml(sorted(verdicts[name]))}" for name in sorted(verdicts)]
