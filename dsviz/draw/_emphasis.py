@@ -86,7 +86,9 @@ def emphasis_at(
     ]
     callouts += _errors(data, names, t)
     blamed = {one.node for one in callouts if one.tone == "bad"}
-    callouts += [one for one in stalls_at(trace, t) if one.node not in blamed]
+    # A client's current stall takes the place of its last timeout.
+    slow = {one.node: one for one in (*_timeouts(data, names, t), *stalls_at(trace, t))}
+    callouts += [one for one in slow.values() if one.node not in blamed]
     callouts += _partitions(data, [_names.name_of(trace._cast, id) for id in names], t)
     src, dst = data["flights"]["src"], data["flights"]["dst"]
     answers = [(names[src[row]], names[dst[row]]) for mark in marks for row in mark["flights"]]
@@ -108,9 +110,21 @@ def stalls_at(trace: Trace, t: float) -> list[Callout]:
     for client, rows in waiting.items():
         if _down_since(data, client, t) is None:
             what = f"{len(rows):,} requests" if rows[1:] else data["texts"][ops["f"][rows[0]]]
-            waited = round(t - ops["call"][rows[0]], 2 if stall < 10 else 0)
+            waited = t - ops["call"][rows[0]]
+            per_ms = 1 if stall >= 10 else 10 if waited >= 1 else 1000
+            waited = int(waited * per_ms + 0.5) / per_ms  # JavaScript rounds halves up
             labels.append(Callout(names[client], f"{what} stalled for {waited:,g} ms", "slow"))
     return labels
+
+
+def _timeouts(data: Mapping[str, Any], names: list[str], t: float) -> Iterator[Callout]:
+    """Yield a label for each running client whose last request has timed out."""
+    ops = data["ops"]
+    ended = [row for row, end in enumerate(ops["end"]) if end is not None and end <= t]
+    ended.sort(key=lambda row: (ops["end"][row], -row))
+    for client, row in {ops["client"][row]: row for row in ended}.items():
+        if ops["status"][row] == "info" and _down_since(data, client, t) is None:
+            yield Callout(names[client], f"{data['texts'][ops['f'][row]]} timed out", "slow")
 
 
 def _down_since(data: Mapping[str, Any], node: int, t: float) -> float | None:

@@ -13,6 +13,7 @@ from dsviz.draw.measure import Box, Point
 
 PIECES = 16  # straight pieces of a bent link
 _CLEARANCE = 9.0  # px between a link and a node that it passes
+_INSET = 3.0  # px between a bent link and the edge of the stage
 _BENDS = [0.0, *(14.0 * step * side for step in (1, 2, 3, 4, 5, 6, 8, 10) for side in (1, -1))]
 
 
@@ -22,7 +23,7 @@ def point_on(
     """Return the point at `share` of the way between two nodes' borders, `aside` px right of it."""
     length = math.dist(start, end) or 1.0
     ux, uy = (end[0] - start[0]) / length, (end[1] - start[1]) / length
-    border = min(radius + 4, length * 0.3)
+    border = min(radius + 5, length * 0.35)
     ahead = border + share * max(length - 2 * border, 1.0)
     across = aside + 4 * share * (1 - share) * bend
     return start[0] + ux * ahead - uy * across, start[1] + uy * ahead + ux * across
@@ -31,16 +32,17 @@ def point_on(
 @lru_cache(maxsize=4096)
 def bend_of(start: Point, end: Point, nodes: tuple[Point, ...], radius: float, box: Box) -> float:
     """Return how many px the middle of a link moves to the right. Both directions share a route."""
-    if end < start:
+    if nodes.index(end) < nodes.index(start):  # as in the player, so that ties go the same way
         return -bend_of(end, start, nodes, radius, box)
     others = numpy.array([node for node in nodes if node not in (start, end)])
     if not len(others):
         return 0.0
+    left, top, right, bottom = box[0] + _INSET, box[1] + _INSET, box[2] - _INSET, box[3] - _INSET
     clearances = {}
     for bend in _BENDS:
         pieces = PIECES if bend else 1
         route = [point_on(start, end, radius, bend, i / pieces) for i in range(pieces + 1)]
-        if bend and not all(box[0] < x < box[2] and box[1] < y < box[3] for x, y in route):
+        if bend and not all(left <= x <= right and top <= y <= bottom for x, y in route):
             continue
         clearances[bend] = distance_to_line(route, *others.T).min()
         if clearances[bend] >= radius + _CLEARANCE:

@@ -150,7 +150,8 @@ AXIS = 46.0  # height of the time axis above a strip
 def _places(trace: Trace) -> dict[str, tuple[float, float]]:
     if not trace.nodes:
         raise DsvizError("this trace has no nodes; draw the trace of a run")
-    return _layout_of(trace)
+    places = _layout_of(trace)
+    return {name: places[name] for name in trace.nodes}  # the order decides which way links bend
 
 
 def _check_time(trace: Trace, name: str, time: float) -> None:

@@ -95,7 +95,7 @@ class Film:
         places = _layout_of(trace)
         high = height_for(places, width, 1.0)
         self._box = (MARGIN, MARGIN, width - MARGIN, high)
-        self._places = spread(places, self._box, 1.0)
+        self._places = spread({name: places[name] for name in trace.nodes}, self._box, 1.0)
         self.size = (round(width), round(high + FOOT))
         self._pieces: dict[Hashable, Piece] = {}
         self._lines: dict[Hashable, list[Box]] = {}  # where something is written under a node

@@ -6,7 +6,7 @@ A tint covers the links within its side, so that its border crosses none of them
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from itertools import combinations
+from itertools import combinations, permutations
 from typing import Any, NamedTuple
 
 import numpy
@@ -16,7 +16,8 @@ from matplotlib.path import Path
 from dsviz.draw._routes import distance_to_line
 from dsviz.draw.stage import Stage
 
-MARGIN = 13.0  # px between a node and the border of its tint
+MARGIN = 15.0  # px between a node and the border of its tint
+_TIGHT = 10.0  # the same, where the sides interleave
 _BAND = 6.0  # px that are tinted on either side of a link
 _GRID = 2.5  # px between the points from which a border is traced
 
@@ -60,10 +61,12 @@ def _outline(
     left, top, right, bottom = stage.box
     xs, ys = numpy.arange(left, right, _GRID), numpy.arange(top - 4, bottom, _GRID)
     x, y = numpy.meshgrid(xs, ys)
-    nodes, reach = [stage.places[name] for name in side], stage.radius + MARGIN * stage.scale
+    nodes, reach = [stage.places[name] for name in side], stage.radius + MARGIN
     alone = all(
         _distance_to_hull(nodes, *stage.places[name]) > reach + stage.radius for name in rest
     )
+    if not alone:
+        reach = stage.radius + _TIGHT
     field = numpy.full_like(x, numpy.inf)  # negative inside
     for group in [nodes] if alone else [[node] for node in nodes]:
         field = numpy.minimum(field, _distance_to_hull(group, x, y) - reach)
@@ -78,7 +81,9 @@ def _outline(
 def _distance_to_hull(points: Sequence[tuple[float, float]], x: Any, y: Any) -> Any:
     """Return the distance from a convex hull: the most by which it is passed in any direction."""
     distance = numpy.full_like(x, -numpy.inf, dtype=float)
-    for angle in numpy.linspace(0, 2 * numpy.pi, 180 if len(points) > 1 else 36, endpoint=False):
+    # Without the directions across its sides, a long hull bulges by a few px.
+    across = [numpy.arctan2(b[0] - a[0], a[1] - b[1]) for a, b in permutations(points, 2)]
+    for angle in [*numpy.linspace(0, 2 * numpy.pi, 36, endpoint=False), *across]:
         cos, sin = numpy.cos(angle), numpy.sin(angle)
         farthest = max(px * cos + py * sin for px, py in points)
         distance = numpy.maximum(distance, x * cos + y * sin - farthest)

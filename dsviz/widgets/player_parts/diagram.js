@@ -6,10 +6,10 @@ import { distanceToSegment } from "./geometry.js";
 import { FINE, FONT, clamp, roundStep } from "./helpers.js";
 import { drawBadge, drawIcon } from "./icons.js";
 import { CUT, DELIVERED, LOST, UNDER_WAY } from "./run.js";
-import { MARGIN } from "./spacetime.js";
 import { Pixels, stampOf } from "./swarm.js";
 import { pixelRatio } from "./zoom.js";
 
+export const MARGIN = 12; // px above the first moment of the drawing and below its last
 const MANY = 60; // arrows from which on they are written into the pixels
 const BRIEF = { nothing: "–", unknown: "?", failed: "×" }; // outcomes between lanes that stand close
 const NEAR = 6; // px from an arrow that are on it

@@ -1,13 +1,12 @@
 // ---- Space-time diagram: a lane a node, time downwards ----------------------------------------
 
 import { Layer, Surface, fitted, ruler, textWidth } from "./canvas.js";
-import { DiagramPainter, tickStep } from "./diagram.js";
+import { DiagramPainter, MARGIN, tickStep } from "./diagram.js";
 import { FONT, after, clamp, h, ms } from "./helpers.js";
 import { byName } from "./run.js";
 import { Tip, flightWords } from "./tip.js";
 import { pixelRatio, pointerIn } from "./zoom.js";
 
-export const MARGIN = 12; // px above the first moment of the drawing and below its last
 const AROUND = 0.06; // of the view's time: drawn above and below it, for what reaches into it
 const BEYOND = 1.6; // the same, below it while a run plays
 const EDGE = 4; // px of the frame above the first moment in view
