@@ -2,7 +2,7 @@
 
 from dsviz.check.invariants import fresh_reads as fresh
 from dsviz.check.random_search.chaos import Schedule
-from dsviz.concepts.quorum import nodes as quorum
+from dsviz.concepts.quorum import system as quorum
 from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.scenario import Scenario
 
@@ -26,7 +26,7 @@ def store(R=1, W=1):
         "k1": quorum.Coordinator(R=R, W=W),
         "k2": quorum.Coordinator(R=R, W=W),
     }
-    nodes |= dict.fromkeys(quorum.replicas_named(3), quorum.Replica())
+    nodes |= dict.fromkeys(quorum.Coordinator.replicas, quorum.Replica())
     return Scenario("store", nodes, 300.0, checks=(fresh,))
 
 

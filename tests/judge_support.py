@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import version1
+import small_lab
 
 from dsviz.grading.run import bounded
 from dsviz.grading.sandbox.judge import Host
@@ -10,8 +10,8 @@ from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-LAB = version1.LAB
-SOLUTION = version1.solution().code()
+LAB = small_lab.LAB
+SOLUTION = small_lab.solution().code()
 
 START = "class Bad(Node):\n    def on_write(self, msg):\n"
 

@@ -7,11 +7,11 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
+import quorum_runs
 
 from dsviz import Player, lesson
 from dsviz.answers import answer, forget, keep, kept
 from dsviz.check.mission import Mission
-from dsviz.concepts.quorum import runs
 from dsviz.sim.faults import Crash
 
 ANSWERS = {"mine/E1": "größer – 5 €", "mine/E2": 3}
@@ -159,7 +159,7 @@ def test_click_shows_the_problem_in_the_widget_once(file, capsys):
 
 
 def test_mission_that_cannot_be_saved_is_reported_in_the_player(file, monkeypatch):
-    player = Player(runs.inversion(), seed=1, faults=())
+    player = Player(quorum_runs.inversion(), seed=1, faults=())
     todo = lesson.missions("mine", [Mission("Crash r1.", lambda seen: bool(seen.faults))], player)
     file.write_text("{}")
     monkeypatch.setenv("DSVIZ_HOME", str(file))  # A file cannot be used as the folder.

@@ -7,8 +7,8 @@ import numpy
 import pytest
 from matplotlib.path import Path
 
-from dsviz import Crash, Node, Partition, Player, Scenario, views
-from dsviz.concepts.consensus import measured, runs
+from dsviz import Client, Crash, Network, Node, Op, Partition, Player, Scenario, views
+from dsviz.concepts.consensus import demos, system
 from dsviz.draw.frames import columns, frame
 from dsviz.draw.layout import RING_LEFT, layout
 from dsviz.draw.stage import Stage, spread
@@ -16,9 +16,18 @@ from dsviz.draw.walls import boundary
 from dsviz.targets import hunting_grounds, targets
 
 
+def raft():
+    """Return five servers, of which s1 is elected, and a client that writes twice."""
+    writes = (Op("write", "x", 1, "s1", 300), Op("write", "x", 2, "s1", 500))
+    servers = demos.election(system.Raft).nodes
+    return Scenario(
+        "Raft", {"c1": Client(operations=writes, timeout=300), **servers}, 900, Network(10.0)
+    )
+
+
 @pytest.fixture(scope="module")
 def calm():
-    return runs.calm().run(1, views=True)
+    return raft().run(1, views=True)
 
 
 def test_peers_stand_in_a_circle_beside_their_client(calm):
@@ -54,7 +63,7 @@ def test_a_link_bends_around_a_node_in_between():
 
 
 def test_only_the_leader_stands_out(calm):
-    [leader] = [name for name, spans in measured.reigns(calm).items() if spans]
+    [leader] = [name for name, spans in demos.reigns(calm).items() if spans]
     standings = {node.name: node.standing for node in frame(calm, 800).nodes if node.standing}
     assert standings == {leader: "leader"}
 
@@ -62,8 +71,8 @@ def test_only_the_leader_stands_out(calm):
 def test_an_append_with_entries_is_not_a_heartbeat(calm):
     made = columns(calm)
     kinds = [made["kinds"][number]["name"] for number in made["flights"]["kind"]]
-    appends = [event.data for event in calm.select(["deliver", "flight"], kind="append")]
-    assert kinds.count("append") == sum(bool(one.entries) for one in appends) > 0
+    appends = [event.data for event in calm.select(["deliver", "flight"], kind="append_entries")]
+    assert kinds.count("append_entries") == sum(bool(one.entries) for one in appends) > 0
     assert kinds.count("heartbeat") == sum(not one.entries for one in appends) > 0
 
 
@@ -91,8 +100,8 @@ def test_a_timer_runs_down_until_it_is_canceled_and_a_lease_until_it_ends():
 
 
 def test_why_starts_with_the_crash_and_the_election(calm):
-    [leader] = [name for name, spans in measured.reigns(calm).items() if spans]
-    player = Player(runs.calm(), 1, [Crash(leader, at=450)])
+    [leader] = [name for name, spans in demos.reigns(calm).items() if spans]
+    player = Player(raft(), 1, [Crash(leader, at=450)])
     player.why(player.trace.history()[1].id)
     assert player._why["origin"].startswith(f"{leader} crashed at 450 ms. Then s")
     assert " was elected leader at " in player._why["origin"]
@@ -102,7 +111,7 @@ def test_why_starts_with_the_crash_and_the_election(calm):
 
 def test_why_names_the_partition_that_dropped_the_request():
     cut_off = Partition(("c1",), at=450, duration=100)
-    player = Player(runs.calm(), 1, [cut_off, Partition(("s1",), ("s2",), at=460, duration=100)])
+    player = Player(raft(), 1, [cut_off, Partition(("s1",), ("s2",), at=460, duration=100)])
     player.why(player.trace.history()[1].id)
     assert player._why["origin"] == f"It started with a fault: {cut_off}."
 

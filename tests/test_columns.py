@@ -3,12 +3,12 @@
 import tracemalloc
 
 import pytest
+import quorum_runs
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from benchmarks import messages
 from dsviz.columns import Columns
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.sim.faults import Corrupt, Duplicate, Loss, Pause, PowerLoss, Restart
 from dsviz.trace import Trace
 

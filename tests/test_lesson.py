@@ -6,11 +6,10 @@ from dataclasses import replace
 from html import escape
 
 import pytest
+import quorum_runs
 
 from dsviz import Player, content, lesson
 from dsviz.check.mission import Mission
-from dsviz.concepts.quorum import nodes as quorum
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.draw.theme import TOKENS
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash
@@ -508,9 +507,11 @@ def test_what_is_stored_is_the_same_every_time_and_readable_without_a_kernel(mak
 
 
 def test_source_is_shown_from_where_it_lives():
-    text = repr(lesson.source(quorum.Coordinator.on_value))
-    assert text.startswith("def on_value(self, msg: Message) -> None:\n    request =")
-    assert lesson.source(quorum.Replica)._repr_markdown_().startswith("```python\nclass Replica")
+    text = repr(lesson.source(quorum_runs.Coordinator.on_value))
+    assert text.startswith("def on_value(self, msg):\n    if not (done :=")
+    assert (
+        lesson.source(quorum_runs.Replica)._repr_markdown_().startswith("```python\nclass Replica")
+    )
 
 
 # The look -------------------------------------------------------------------------------------

@@ -1,35 +1,21 @@
 """Display labels, and how the course's clusters mark their leaders and leases."""
 
 import pytest
+from labels_support import assert_the_mark_moves, leaders, status
 
 from dsviz import Client, Crash, DsvizError, Node, Restart, Scenario, views
-from dsviz.concepts.exactly_once import nodes as lesson_17
-from dsviz.concepts.failover import runs as failover
-from dsviz.concepts.leader_follower_replication import high_watermark
-from dsviz.concepts.leader_follower_replication import runs as replication
-from dsviz.concepts.producer_acks import runs as acks
 from dsviz.dives.message_log import runs as message_log
 from dsviz.dives.ordering_service import runs as ordering_service
 from dsviz.dives.replicated_database import runs as database
 from dsviz.dives.sharded_store import runs as sharded_store
 from dsviz.dives.stream_processor import runs as stream_processor
 from dsviz.dives.stream_processor.job import Job
-from dsviz.draw.standing import status_at
 from dsviz.targets import hunting_grounds, targets
 
 
 class Broker(Node):
     __label__ = "broker"
     label = "an attribute of the learner's own"
-
-
-def status(trace, node, t):
-    """Return the recorded label and standing, without guessing from what the node shows."""
-    return status_at(trace.views, node, (), t)
-
-
-def leaders(trace, t):
-    return {node for node in trace.nodes if status(trace, node, t)[1] == "leader"}
 
 
 def run_alone(node):
@@ -67,10 +53,9 @@ def test_a_fixed_label_is_combined_with_the_declared_views(declare, expected, ki
     assert {track["kind"] for track in trace.views} == kinds
 
 
-@pytest.mark.parametrize("kind", [lesson_17.Coordinator, Job])
-def test_a_coordinator_does_not_inherit_the_controller_label(kind):
-    assert kind.__label__ == "coordinator"
-    assert not hasattr(kind, "data_views")
+def test_a_coordinator_does_not_inherit_the_controller_label():
+    assert Job.__label__ == "coordinator"
+    assert not hasattr(Job, "data_views")
 
 
 DIVES = {
@@ -91,29 +76,16 @@ def test_every_node_with_a_short_id_has_a_short_label(system):
     assert max(map(len, labels.values())) <= 14
 
 
-def test_the_leader_of_lesson_08_is_marked():
-    trace = replication.shop().run(1, views=True)
-    assert leaders(trace, 200) == {"L"}
-    assert status(trace, "f1", 200) == ("follower", "")
-
-
 @pytest.mark.parametrize(
     ("make", "first", "others"),
     [
-        (lambda: failover.pair("lease", (), 9000, lease=1500.0), "a", {"b"}),
-        (lambda: acks.log("acks", (), 9000), "b1", {"b2", "b3"}),
         (lambda: message_log.log("log", ()), "b1", {"b2", "b3"}),
         (lambda: database.database("database", ()), "a", {"b", "c"}),
     ],
-    ids=["lesson 03", "lesson 12", "dive A", "dive B"],
+    ids=["dive A", "dive B"],
 )
 def test_the_mark_moves_to_the_new_leader_after_a_crash(make, first, others):
-    scenario = make()
-    end = scenario.duration
-    trace = scenario.run(1, [Crash(first, at=300), Restart(first, at=0.8 * end)], views=True)
-    assert leaders(trace, 290) == {first}
-    (successor,) = leaders(trace, end)
-    assert successor in others
+    assert_the_mark_moves(make(), first, others)
 
 
 def test_the_servers_that_lead_a_shard_are_marked():
@@ -122,24 +94,3 @@ def test_the_servers_that_lead_a_shard_are_marked():
     leading = {node for node in servers if trace.shown(node, "leads")[-1][1]}
     assert set() < leading < set(servers)
     assert leaders(trace, trace.duration) == leading
-
-
-def test_the_lease_of_lesson_03_is_a_ring_around_the_primary():
-    trace = failover.pair("lease", (), 3000, lease=1500.0).run(1, views=True)
-    rings = {t["node"]: t["frames"][-1]["countdown"] for t in trace.views if t["kind"] == "status"}
-    start, end, _ = rings.pop("a")
-    assert start <= trace.duration < end <= start + 1500
-    assert not any(rings.values())
-
-
-def test_the_lock_service_shows_the_lease_that_it_granted():
-    trace = failover.zombie().run(1, views=True)
-    (track,) = (one for one in trace.views if one["node"] == "lock")
-    start, end, _ = next(frame["countdown"] for frame in track["frames"] if frame["countdown"])
-    assert end - start == pytest.approx(failover.Careful.lease)
-
-
-def test_the_broker_that_takes_over_in_lesson_08_is_marked():
-    trace = high_watermark.kip101("truncates to the high watermark").run(1, views=True)
-    assert leaders(trace, 20) == {"b2"}
-    assert "b1" in leaders(trace, trace.duration)

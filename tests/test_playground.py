@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import pytest
+import quorum_runs
 
-from dsviz import lesson
+from dsviz import laws, lesson
 from dsviz.check.mission import Mission
-from dsviz.concepts.quorum import missions as quorum_missions
-from dsviz.concepts.write_ahead_log import missions as write_ahead_log_missions
+from dsviz.concepts.quorum import demos, system
+from dsviz.concepts.quorum.playground import CONTROLS, Setup
 from dsviz.errors import DsvizError
 from dsviz.widgets.controls import Playground
+
+SETUP = Setup(demos.Store(system.Replica), {"off": system.Coordinator}, system.SloppyCoordinator)
 
 
 @pytest.fixture(autouse=True)
@@ -17,8 +20,25 @@ def home(tmp_path, monkeypatch):
     monkeypatch.setenv("DSVIZ_HOME", str(tmp_path))
 
 
-def playground(given=quorum_missions):
-    return Playground(given.playground, given.numbers, **given.CONTROLS)
+def numbers(N, R, W, p_up):
+    return [
+        ("overlap", str(laws.must_intersect(N, R, W))),
+        ("replicas read", f"{100 * R / N:.2f} %"),
+    ]
+
+
+def playground(**more):
+    return Playground(SETUP.scenario, numbers, **CONTROLS, **more)
+
+
+def with_units():
+    return Playground(
+        lambda commit: quorum_runs.inversion(),
+        lambda fsync_ms, transfers_per_s: [("batch", str(fsync_ms * transfers_per_s / 1000))],
+        fsync_ms=(0.1, 10.0, 0.1, 5.0),
+        transfers_per_s=(50, 5000, 50, 1000),
+        commit=["group", "each", "never"],
+    )
 
 
 def click(play, **values):
@@ -32,8 +52,8 @@ def test_a_setting_changes_the_run_and_the_numbers_say_what_they_were():
     assert click(play, R=2) is None
     assert play.values["R"] == 2
     assert play.player._view["title"].startswith("N=3 R=2 W=1")
-    fresh = play.settings._view["rows"][1]
-    assert (fresh["value"], fresh["was"]) == ("75.96 %", "43.67 %")
+    share = play.settings._view["rows"][1]
+    assert (share["value"], share["was"]) == ("66.67 %", "33.33 %")
     assert play.settings._view["rows"][0]["was"] == "", "the sets do not meet yet either"
 
 
@@ -69,17 +89,14 @@ def test_a_setting_that_does_not_exist_changes_nothing(wrong, said):
 
 
 def test_a_number_between_two_steps_becomes_the_nearest():
-    play = playground(write_ahead_log_missions)
+    play = with_units()
     play.set(fsync_ms=0.34, transfers_per_s=1_020)
     assert (play.values["fsync_ms"], play.values["transfers_per_s"]) == (0.3, 1000)
     assert isinstance(play.values["transfers_per_s"], int)
 
 
 def test_a_control_shows_its_unit_and_two_states_are_a_switch():
-    said = {
-        each["name"]: each
-        for each in playground(write_ahead_log_missions).settings.state()["controls"]
-    }
+    said = {each["name"]: each for each in with_units().settings.state()["controls"]}
     labels = [said[name]["label"] for name in ("fsync_ms", "transfers_per_s", "commit")]
     assert labels == ["fsync, ms", "transfers/s", "commit"]
     kinds = {each["name"]: each["kind"] for each in playground().settings.state()["controls"]}
@@ -87,9 +104,8 @@ def test_a_control_shows_its_unit_and_two_states_are_a_switch():
 
 
 def test_a_control_on_which_nothing_depends_is_a_mistake():
-    given = quorum_missions
     with pytest.raises(DsvizError, match="nothing depends on colour"):
-        Playground(given.playground, given.numbers, **given.CONTROLS, colour=["red", "blue"])
+        playground(colour=["red", "blue"])
 
 
 def test_missions_see_settings_and_numbers():

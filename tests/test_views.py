@@ -8,9 +8,7 @@ import pytest
 from views_support import SCENARIO, Store
 
 from dsviz import Crash, DsvizError, Node, Player, Restart, Scenario, film_strip, hunt, views
-from dsviz.concepts.consensus import runs as raft
-from dsviz.concepts.cqrs import runs as shop
-from dsviz.concepts.idempotence import missions as payments
+from dsviz.concepts._targets import targets
 from dsviz.draw._scene import scene
 from dsviz.draw.data import sections_at
 
@@ -87,7 +85,10 @@ def test_owners_and_levels_are_rows():
 
 @pytest.mark.parametrize(
     "scenario",
-    [SCENARIO, raft.calm(), shop.shop(), payments.playground("in memory", 150, 2000, 10)],
+    [
+        SCENARIO,
+        *(targets(name, "correct")[0].make(1) for name in ("consensus", "cqrs", "idempotence")),
+    ],
     ids=lambda one: one.name,
 )
 def test_views_do_not_change_a_run(scenario):

@@ -1,4 +1,4 @@
-"""Lab 04 in version 1 of the format, for tests that need a lab with two cells and plain output.
+"""Lab 04 in version 1 of the format, for the compatibility tests.
 
 The notebooks and answers are frozen in the lab's ``version1.zip``.
 """

@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+import quorum_runs
 from browser_support import SETUP, Watched
 
 from dsviz import Player
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.sim.faults import Crash
 
 

@@ -94,11 +94,16 @@ def test_a_click_removes_the_narration_that_no_longer_applies(watch):
     assert not player.root.locator(".ds-switch").is_visible()
 
 
-RAFT = "from dsviz import *\nfrom dsviz.concepts.consensus import runs\n"
+RAFT = """from dsviz import *
+from dsviz.concepts.consensus import demos, system
+client = Client(operations=(Op("write", "x", 1, "s1", 380), Op("write", "x", 2, "s1", 500)))
+election = demos.election(system.Raft)
+calm = Scenario("Raft", {"c1": client, **election.nodes}, 900, Network(10), (), election.checks)
+"""
 
 
 def test_heartbeats_and_the_legend_are_hidden_until_they_are_asked_for(watch):
-    player = watch(f"{RAFT}Player(runs.calm(), 1, [Crash('s3', at=450)])")
+    player = watch(f"{RAFT}Player(calm, 1, [Crash('s3', at=450)])")
     assert 400 < player.time < 450  # the last event before the fault
 
     def hidden():
@@ -107,13 +112,13 @@ def test_heartbeats_and_the_legend_are_hidden_until_they_are_asked_for(watch):
     assert hidden() == ["heartbeat", "heartbeat reply"]
     player.button("show heartbeats").click()
     assert hidden() == []
-    assert not player.button("append").is_visible()
+    assert not player.button("append_entries").is_visible()
     player.button("legend").click()
-    assert player.button("append").is_visible()
+    assert player.button("append_entries").is_visible()
 
 
 def test_the_result_of_a_click_is_in_view_without_scrolling(watch):
-    player = watch(f"{RAFT}Player(runs.calm(), 1, at=450)", inspect=False)
+    player = watch(f"{RAFT}Player(calm, 1, at=450)", inspect=False)
     player.page.set_viewport_size({"width": 1400, "height": 900})
     player.node("s3").click()
     player.menu_item("Crash").click()

@@ -11,7 +11,6 @@ import zipfile
 import labtools
 import nbformat
 import pytest
-import version1
 from browser_support import Watched
 from labtools import guided_labs
 from web_support import ROOT, build_site, code_in, served, type_over
@@ -492,6 +491,8 @@ def test_stop_and_the_time_limit_replace_python_and_name_the_cell(context, site)
 
 
 def test_an_opened_notebook_keeps_its_cells_and_runs_only_when_asked(context, site, tmp_path):
+    import version1
+
     lab = LabPage(context.new_page(), site, SAMPLE)
     first = steps_of(SAMPLE)[0].id
     lab.cell(first).get_by_role("textbox").fill("mine = 1")

@@ -1,9 +1,9 @@
 """Who took part in an operation."""
 
 import pytest
+import quorum_runs
 
 from dsviz.check.causes import contacted
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash
 
@@ -12,7 +12,7 @@ def by_operation(trace):
     return {str(op): contacted(trace, op) for op in trace.history()}
 
 
-def test_the_run_of_the_lesson():
+def test_a_partial_write_and_two_reads():
     assert by_operation(quorum_runs.inversion().run(seed=0)) == {
         "C write x = v1": {"asked": ["r1", "r2", "r3"], "answered": ["r1", "r2"]},
         "C write x = v2 (outcome unknown)": {"asked": ["r1", "r2", "r3"], "answered": []},

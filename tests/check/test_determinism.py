@@ -8,11 +8,11 @@ from pathlib import Path
 
 import leaky_nodes
 import pytest
+import quorum_runs
 
 from dsviz.check.culprit import guess
 from dsviz.check.determinism import deterministic
 from dsviz.check.exhaustive.exhaust import exhaust
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash, Restart
 

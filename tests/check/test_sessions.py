@@ -1,6 +1,7 @@
 """Session guarantees: one planted history for each way to break one, and what breaks none."""
 
 import pytest
+import quorum_runs
 
 from dsviz.check import sessions
 from dsviz.check.sessions import (
@@ -10,7 +11,6 @@ from dsviz.check.sessions import (
     read_your_writes,
     writes_follow_reads,
 )
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.history import History, HistoryBuilder
 from dsviz.sim.faults import Cut
 
@@ -119,11 +119,11 @@ def test_the_events_of_a_run_are_named():
     for judge in SESSION_GUARANTEES:
         assert judge(trace).status in ("ok", "violated")
     assert verdict.ok  # the two reads are those of two sessions
-    lottery = quorum_runs.staleness("lnkd-disk", trials=200)
+    lottery = quorum_runs.staleness(trials=200)
     found = read_your_writes(lottery.run(0))
     assert found.status == "violated"
     assert [lottery.run(0).event(seq).what for seq in found.events] == ["invoke", "ok"] * 2
-    assert read_your_writes(quorum_runs.staleness("lnkd-disk", R=2, W=2, trials=200).run(0)).ok
+    assert read_your_writes(quorum_runs.staleness(R=2, W=2, trials=200).run(0)).ok
 
 
 def test_the_four_are_the_papers():

@@ -3,9 +3,9 @@
 from itertools import pairwise
 
 import pytest
+import quorum_runs
 
 from dsviz.check.why import why
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash, Cut, Delay, Loss
 

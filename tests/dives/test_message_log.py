@@ -7,7 +7,6 @@ from lesson_engines_support import EngineTests
 
 from dsviz.check.measures import latencies
 from dsviz.check.random_search.explore import hunt
-from dsviz.concepts.consumer_groups.runs import moved_back
 from dsviz.concepts.producer_acks import checks
 from dsviz.dives.message_log import hunts, runs
 from dsviz.dives.message_log.nodes import CONSUMERS, Broker, Consumer
@@ -145,6 +144,12 @@ def test_who_slept_is_refused_twice(day):
     assert day.shown("db", "refused")[-1][1] == 1
 
 
+def moved_back(trace):
+    """Return the distance of each commit that moved an offset back."""
+    lines = (event.data.split() for event in trace.select("log", node="coord"))
+    return [int(words[5]) - int(words[7]) for words in lines if "back" in words]
+
+
 def test_the_group_never_goes_back_and_repeats_what_was_not_committed():
     run = runs.game_day("G4").run(1)
     assert not moved_back(run)
@@ -155,7 +160,7 @@ def test_after_the_power_loss_the_consumer_is_ahead_of_the_log(day):
     lost = len(checks.lost(day))
     at, _ = messages(day, "cut", *CONSUMERS)[0]
     assert at > runs.INCIDENTS["G5"][2][0].at
-    assert 0 < sum(moved_back(day).values()) <= lost
+    assert 0 < sum(moved_back(day)) <= lost
 
 
 def test_ten_of_the_lost_orders_were_on_a_disk_but_not_on_that_of_the_next_leader(day):

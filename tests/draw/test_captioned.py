@@ -3,9 +3,9 @@
 import inspect
 
 import pytest
+from quorum_runs import inversion
 
 from dsviz import charts, film_strip, spacetime
-from dsviz.concepts.quorum.runs import inversion
 from dsviz.errors import DsvizError
 from pictures import check, words
 

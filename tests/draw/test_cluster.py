@@ -3,14 +3,12 @@
 import io
 
 import pytest
+import quorum_runs
 from PIL import Image
 
-from dsviz.concepts.quorum import nodes as quorum
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.draw.cluster import cluster, film_strip, film_strip_png
 from dsviz.draw.figure import PAD, Picture, Sheet
 from dsviz.draw.measure import fit, text_width, wrap
-from dsviz.draw.moment import brief
 from dsviz.draw.theme import TOKENS
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import ClockSkew, Crash, Delay, Loss, Partition, Pause
@@ -82,8 +80,8 @@ def test_long_names_stand_under_their_node():
     operation = Op("write", "account-balance", "a-very-long-value-indeed", "coordinator-eu-1", 0)
     nodes = {
         "client-number-1": Client(operations=(operation,)),
-        "coordinator-eu-1": quorum.Coordinator(replicas=replicas),
-        **dict.fromkeys(replicas, quorum.Replica()),
+        "coordinator-eu-1": quorum_runs.Coordinator(replicas=replicas),
+        **dict.fromkeys(replicas, quorum_runs.Replica()),
     }
     picture = cluster(Scenario("long names", nodes, 100, Network(10.0)).run(0), 14)
     check(picture)
@@ -265,4 +263,6 @@ def test_wrapping_keeps_units_with_their_numbers():
     [("coordinator-eu-1", "ce1"), ("replica", "r"), ("n1234", "n34"), ("12", "112")],
 )
 def test_short_names(name, short):
+    from dsviz.draw.moment import brief
+
     assert brief(name) == short

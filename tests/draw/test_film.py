@@ -2,10 +2,10 @@
 
 import numpy
 import pytest
+import quorum_runs
 from PIL import Image
 
-from dsviz.concepts.consumer_groups import runs as consumer_groups_runs
-from dsviz.concepts.quorum import runs as quorum_runs
+from dsviz import Network, Node, Scenario
 from dsviz.draw.export import save
 from dsviz.draw.film import Film, strip
 from dsviz.draw.theme import TOKENS
@@ -58,9 +58,30 @@ def test_a_message_moves_and_nothing_else_does(film):
     assert 0 < len(rows) < 0.06 * one.shape[0] * one.shape[1]
 
 
+class Member(Node):
+    shows = ("owns",)
+
+    def on_start(self):
+        self.owns = "partitions 0 1 2"
+
+    def on_committed(self, msg):
+        pass
+
+
+class Coordinator(Node):
+    def on_start(self):
+        for member, at in (("c1", 11), ("c2", 12), ("c4", 13)):
+            self.set_timer("answer", at, member=member)
+
+    def on_timer_answer(self, member):
+        self.send(member, "committed", generation=1)
+
+
 def test_the_label_of_a_message_covers_no_words_under_a_node():
-    film = Film(consumer_groups_runs.zombie().run(seed=0))
-    sent, calm = film.pixels(5_001.8), film.pixels(5_050.0)  # the coordinator answers; it rests
+    nodes = {f"c{n}": Member() for n in range(1, 5)} | {"coord": Coordinator()}
+    nodes |= {"b": Node(role="broker"), "db": Node(role="sink")}  # they crowd the picture
+    film = Film(Scenario("group", nodes, 100, Network(10.0)).run(seed=0))
+    sent, calm = film.pixels(18.0), film.pixels(90.0)  # the coordinator answers; it rests
     differs = (sent != calm).any(axis=2)
     for name in ("c1", "c2", "c4"):
         x, y = map(round, film._places[name])
@@ -76,7 +97,7 @@ def test_walls_and_crowds_are_drawn():
             (cut.pixels(t) == rgb(TOKENS["light"][tint])).all(axis=2).mean() for t in (20, 100)
         ]
         assert share[0] < 0.001 < 0.01 < share[1]
-    crowd = Film(quorum_runs.staleness("ymmr", N=7, trials=8, pause=0).run(0))
+    crowd = Film(quorum_runs.staleness(N=7, trials=8).run(0))
     assert crowd.pixels(3.0).shape == (crowd.size[1], crowd.size[0], 3)
 
 

@@ -8,11 +8,11 @@ import subprocess
 import sys
 
 import pytest
+import quorum_runs
 from draw_support import FAULTS, all_answered, everything, gossip
 
 from dsviz.check.verdict import Verdict
-from dsviz.concepts.quorum import runs as quorum_runs
-from dsviz.concepts.write_ahead_log import runs as write_ahead_log_runs
+from dsviz.concepts.write_ahead_log import demos, system
 from dsviz.draw.export import player_script
 from dsviz.draw.frames import (
     FATES,
@@ -190,7 +190,7 @@ def test_the_page_knows_the_steps_by_the_same_codes():
 
 
 def test_a_sync_that_fails_is_a_step():
-    trace = write_ahead_log_runs.failed_sync("retry").run(0)
+    trace = demos.failed_sync(system.RetryingDatabase()).run(0)
     steps = columns(trace)["steps"]
     failed = [
         t for t, what in zip(steps["t"], steps["what"], strict=True) if STEPS[what] == "disk error"

@@ -3,10 +3,10 @@
 from itertools import pairwise
 
 import pytest
+import quorum_runs
 from draw.test_cluster import peers
 
-from dsviz.concepts.quorum import nodes as quorum
-from dsviz.concepts.quorum import runs as quorum_runs
+from dsviz.check.invariants import fresh_reads
 from dsviz.draw.spacetime import spacetime
 from dsviz.draw.theme import TOKENS
 from dsviz.draw.timescale import time_scale
@@ -27,7 +27,7 @@ def sloppy():
 
 @pytest.mark.parametrize("theme", list(TOKENS))
 def test_a_whole_run(run, theme):
-    verdict = quorum.fresh_reads(run)
+    verdict = fresh_reads(run)
     picture = spacetime(run, highlight=verdict, theme=theme)
     check(picture)
     shown = words(picture)

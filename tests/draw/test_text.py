@@ -3,11 +3,12 @@
 import os
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
+import quorum_runs
 
 from dsviz.check.verdict import Verdict
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.draw.text import caption, clauses, counted, joined
 from dsviz.sim.faults import Crash, Cut, Pause
 from dsviz.trace import Trace
@@ -95,8 +96,8 @@ def test_words():
 
 def test_texts_are_the_same_in_another_process_and_under_another_hash_seed(run):
     code = (
-        "from dsviz.concepts.quorum import runs; from dsviz.draw import charts, cluster, spacetime;"
-        "run = runs.inversion().run(seed=0);"
+        "import quorum_runs; from dsviz.draw import charts, cluster, spacetime;"
+        "run = quorum_runs.inversion().run(seed=0);"
         "print(cluster.cluster(run, 113)); print(charts.lanes(run));"
         "print(spacetime.spacetime(run))"
     )
@@ -105,6 +106,7 @@ def test_texts_are_the_same_in_another_process_and_under_another_hash_seed(run):
             [sys.executable, "-c", code],
             capture_output=True,
             check=True,
+            cwd=Path(quorum_runs.__file__).parent,
             env={**os.environ, "PYTHONHASHSEED": seed, "PYTHONUTF8": "1"},
         ).stdout
         for seed in ("1", "2")

@@ -10,7 +10,7 @@ from itertools import islice
 
 import nbformat
 import pytest
-import version1
+import small_lab
 from labtools import ROOT, notebook, written
 
 from dsviz.grading.grade import grade
@@ -19,9 +19,10 @@ from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import read_submission
 
 SLUG = "04-quorum"
-LAB = version1.LAB
-SOLVED = version1.solution().cells
-UNSOLVED = version1.unsolved().cells
+installed = small_lab.installed
+LAB = small_lab.LAB
+SOLVED = small_lab.solution().cells
+UNSOLVED = small_lab.unsolved().cells
 
 
 def brief(one):
@@ -40,7 +41,7 @@ class Changed:
     """The solved lab, to be changed as somebody would."""
 
     def __init__(self):
-        self.made = version1.notebook(SOLVED)
+        self.made = small_lab.notebook(SOLVED)
 
     def at(self, name):
         return next(n for n, one in enumerate(self.made["cells"]) if one["id"] == name)
@@ -367,7 +368,7 @@ def test_the_given_code_runs_where_it_stands(above, below, tmp_path):
 
 
 def test_a_notebook_of_format_3_gets_every_point(tmp_path):
-    made = version1.notebook(SOLVED)
+    made = small_lab.notebook(SOLVED)
     del made["metadata"]["dsviz"]
     old = nbformat.v4.downgrade(nbformat.from_dict(copy.deepcopy(made)))
     path = tmp_path / "old.ipynb"
@@ -461,7 +462,10 @@ def test_a_busy_wait_ends_the_check_and_is_reported_once(capsys, monkeypatch):
 
 def test_computed_answers_are_asked_for_as_plain_ones(capsys):
     lab = Changed()
-    lab.write("choices", 'N = 5\nCHOICES = {"quickest reads": (1, N), "two replicas down": (3, 3)}')
+    lab.write(
+        "choices",
+        'N = len("abcde")\nCHOICES = {"quickest reads": (1, N), "two replicas down": (3, 3)}',
+    )
     said = said_in_the_notebook(lab, capsys, named=["CHOICES"])
     assert "CHOICES is graded exactly as it is written in its cell" in said
 
@@ -473,8 +477,8 @@ def test_what_other_cells_say_is_worth_nothing(tmp_path):
     lab = Changed()
     for name in UNSOLVED:
         lab.write(name, UNSOLVED[name])
-    lab.put("from dsviz.concepts.quorum.nodes import Replica, Coordinator", "check-all", ran=3)
+    lab.put("from dsviz.concepts.quorum.system import Replica, Coordinator", "check-all", ran=3)
     lab.put("check = display = lambda *given, **named: 10", "check-all", ran=4)
     result = marked(written(tmp_path, lab.made))
     assert result.points == 0
-    assert "cell [3] uses dsviz.concepts.quorum.nodes.Replica" in " ".join(result.notes)
+    assert "cell [3] uses dsviz.concepts.quorum.system.Replica" in " ".join(result.notes)

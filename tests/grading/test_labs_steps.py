@@ -130,7 +130,7 @@ def test_a_torn_page_is_not_answered_with_the_numbers_of_pages(capsys):
     assert "A torn page is partly old and partly new" in " ".join(text.split())
 
 
-def test_the_solutions_run_in_the_lessons():
+def test_the_solutions_of_version_1_run_in_the_retired_lessons():
     namespace = executed(compiled(solution("04-quorum")))
     k, r = namespace["Coordinator"](replicas=("r1", "r2", "r3")), namespace["Replica"]()
     mine = {"k1": k, "k2": k, "r1": r, "r2": r, "r3": r}

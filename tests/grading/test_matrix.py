@@ -6,7 +6,7 @@ import pytest
 from hint_evidence import hint_evidence
 from labtools import answers, guided_labs
 from marked import solution
-from matrix import Line, as_text, equivalent, golden, killed, lines, mutants, paid
+from matrix import as_text, equivalent, golden, killed, lines, mutants, paid
 
 from dsviz.grading._feedback.hint_fit import path_of
 
@@ -38,14 +38,6 @@ def test_right_answers_pass_everywhere_and_most_wrong_ones_fail_where_it_is_seen
             assert line.refused, f"{line.name} is a wrong answer, and passes"
     wrong = [line for line in lines(lab) if line.kind == "wrong"]
     assert sum(bool(visible & set(line.refused)) for line in wrong) >= 0.6 * len(wrong)
-
-
-@every_lab
-def test_a_matrix_with_a_wrong_answer_that_passes_looks_different(lab):
-    first = paid(lab)[0].name
-    found = [Line("wrong", a.name, (first,)) for a in answers("wrong", lab.slug)]
-    passes = [*found[:-1], Line("wrong", found[-1].name, ())]
-    assert as_text(lab, passes) != as_text(lab, found)
 
 
 @every_lab

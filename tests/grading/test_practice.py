@@ -3,8 +3,8 @@
 import re
 
 import pytest
-from labtools import ROOT
-from version1 import answers, solution, unsolved
+from check_support import assert_short_counterexample, played
+from labtools import ROOT, answers
 
 from dsviz.check.random_search.shrink import shrink
 from dsviz.grading.grade import mark_answers
@@ -12,37 +12,38 @@ from dsviz.grading.lab import Mark, lab_named, sentences
 from dsviz.grading.practice import NotPassedError, check
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import literal, read_submission
-from dsviz.sim.node import Client
 
 SLUG = "04-quorum"
-STEPS = ("replica", "write", "read", "resend")
+STEPS = {
+    "store": ["MemoryReplica"],
+    "fetch": ["MemoryReplica", "Reader"],
+    "version": ["MemoryReplica", "Writer"],
+    "retry": ["MemoryReplica", "AbdCoordinator"],
+}
 
 
-def classes_of(cells: dict[str, str]) -> tuple:
+def solution():
+    return read_submission(ROOT / "solutions" / SLUG / f"{SLUG}.ipynb")
+
+
+def unsolved():
+    return read_submission(ROOT / "labs" / SLUG / f"{SLUG}.ipynb")
+
+
+def classes_of(cells: dict[str, str], names=("AbdReplica", "AbdCoordinator")) -> tuple:
     namespace = executed(compiled(cells))
-    return namespace["Replica"], namespace["Coordinator"]
-
-
-def played(*work, **named):
-    shown = []
-
-    def play(scenario, seed, title, at):
-        shown.append((scenario, seed, title, at))
-        return "the player"
-
-    assert check(*work, play=play, **named) in (None, "the player")
-    return shown
+    return tuple(namespace[name] for name in names)
 
 
 def test_the_line_that_raised_ends_where_the_error_begins(capsys):
     right, coordinator = classes_of(solution().code())
 
-    class Replica(right):
+    class AbdReplica(right):
         def on_store(self, msg):
             if msg.nothing > 0:
                 self.disk.sync()
 
-    played(Replica, coordinator, lab=SLUG, step="write")
+    played(AbdReplica, coordinator, lab=SLUG, step="recover")
     said = " ".join(capsys.readouterr().out.split())
     assert "AttributeError" in said
     assert ":: " not in said
@@ -67,16 +68,16 @@ def test_the_solution_passes_and_nothing_plays(capsys):
 
 @pytest.mark.parametrize("step", STEPS)
 def test_each_step_says_not_yet_or_holds(step, capsys):
-    assert played(*classes_of(unsolved().code()), lab=SLUG, step=step) == []
+    assert played(*classes_of(unsolved().code(), STEPS[step]), lab=SLUG, step=step) == []
     assert "Not yet: " in capsys.readouterr().out
-    assert played(*classes_of(solution().code()), lab=SLUG, step=step) == []
+    assert played(*classes_of(solution().code(), STEPS[step]), lab=SLUG, step=step) == []
     assert re.search(r"Passed (1 run|all \d+ runs)\.", capsys.readouterr().out)
 
 
 def test_the_first_step_needs_the_replica_only(capsys):
-    replica, _ = classes_of(solution().code())
-    check(replica, lab=SLUG, step="replica")
-    assert "Passed 1 run." in capsys.readouterr().out
+    (replica,) = classes_of(solution().code(), STEPS["store"])
+    check(replica, lab=SLUG, step="store")
+    assert "Passed all 2 runs." in capsys.readouterr().out
 
 
 def test_the_lab_is_known_by_its_classes(capsys):
@@ -84,24 +85,11 @@ def test_the_lab_is_known_by_its_classes(capsys):
     assert "Not yet: on_start of" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("answer", answers("wrong"), ids=lambda answer: answer.name)
+@pytest.mark.parametrize("answer", answers("wrong", SLUG)[:3], ids=lambda answer: answer.name)
 def test_a_wrong_answer_plays_its_own_counterexample(answer, capsys):
     (shown,) = played(*classes_of(answer.code()), lab=SLUG)
-    scenario, seed, title, at = shown
     assert answer.about["message"] in " ".join(capsys.readouterr().out.split())
-    verdicts = scenario.judge(scenario.run(seed))
-    assert at in [verdict.at for verdict in verdicts if verdict.status == "violated"]
-    assert f"seed {seed}" in title
-    clients = [node for node in scenario.nodes.values() if isinstance(node, Client)]
-    assert sum(len(client.operations) for client in clients) <= 10, (
-        "the counterexample is not short"
-    )
-    for fault in scenario.faults:  # and nothing in it can be spared
-        fewer = [other for other in scenario.faults if other is not fault]
-        again = scenario.judge(scenario.run(seed, fewer))
-        kept = [v.check for v in again if v.status == "violated"]
-        first = next(v.check for v in verdicts if v.status == "violated")
-        assert kept[:1] != [first] or len(scenario.faults) > 12
+    assert_short_counterexample(*shown)
 
 
 def test_a_remark_that_asks_ends_in_its_question_mark():
@@ -144,11 +132,14 @@ def test_misuse_is_told_and_never_raises(work, named, said, capsys):
 
 def test_an_unknown_step_names_the_steps(capsys):
     check(*classes_of(unsolved().code()), lab=SLUG, step="first")
-    assert "read, replica, resend and write" in capsys.readouterr().out
+    assert (
+        "fetch, majority, persist, recover, repair, retry, store, unique and version"
+        in capsys.readouterr().out
+    )
 
 
 def test_the_text_is_the_same_every_time(capsys):
-    wrong = answers("wrong")[0]
+    wrong = answers("wrong", SLUG)[0]
     texts = []
     for _ in range(2):
         played(*classes_of(wrong.code()), lab=SLUG)

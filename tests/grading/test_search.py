@@ -6,16 +6,7 @@ from random import Random
 import pytest
 from labtools import answers, guided_labs
 from marked import _marked, solution, told
-from search import (
-    OTHER_TIMES,
-    REFERENCE_TIMES,
-    correct_answers,
-    failed_check,
-    find,
-    replayed,
-    stored,
-    wrong_answers,
-)
+from search import OTHER_TIMES, REFERENCE_TIMES, failed_check, find, replayed, stored, wrong_answers
 
 from dsviz.errors import DsvizError
 from dsviz.grading._diagnosis.blame import with_classes
@@ -187,6 +178,8 @@ def test_a_model_with_a_fault_that_does_not_fit_is_refused():
 @pytest.mark.slow
 @every_lab
 def test_no_correct_answer_fails_in_many_times_the_budget(lab):
+    from search import correct_answers
+
     for name, (version, code) in correct_answers(lab).items():
         for seed in range(REFERENCE_TIMES if name == "reference" else OTHER_TIMES):
             assert find(version, code, f"{name}/{seed}")[1] is None, (name, seed)

@@ -4,7 +4,7 @@ import json
 import os
 
 import pytest
-import version1
+import small_lab
 from labtools import written
 
 from dsviz.commands.grade import grade_file
@@ -12,14 +12,15 @@ from dsviz.errors import DsvizError
 from dsviz.grading.grade import mark, mark_questions
 from dsviz.grading.submission import literal, read_submission
 
-LAB = version1.LAB
+installed = small_lab.installed
+LAB = small_lab.LAB
 SLUG = "04-quorum"
 LIVE = next(check for check in LAB.checks if check.name.startswith("answers"))
-SOLVED = version1.solution().cells
+SOLVED = small_lab.solution().cells
 
 
 def solved() -> dict:
-    return version1.notebook(SOLVED)
+    return small_lab.notebook(SOLVED)
 
 
 def cell(made: dict, name: str) -> dict:
@@ -84,7 +85,7 @@ def test_of_duplicated_cells_the_last_counts_and_is_mentioned(tmp_path):
     submission = read_submission(written(tmp_path, made))
     assert submission.cells["replica"] == "class Replica(Node): pass"
     [note] = submission.notes
-    assert note.startswith("Cell no. 11, below cell 'choices', defines Replica, and was graded in")
+    assert note.startswith("Cell no. 8, below cell 'choices', defines Replica, and was graded in")
 
 
 def test_a_cell_without_grade_id_is_known_by_its_id(tmp_path):

@@ -4,8 +4,8 @@ from collections import Counter
 from itertools import islice
 
 import pytest
-import version1
 from judge_support import LAB, SOLUTION
+from labtools import answers
 
 from dsviz.concepts.quorum.lab import _directed as cases
 from dsviz.concepts.quorum.lab import _random as drawn
@@ -32,8 +32,8 @@ from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
 
 SOME = {
-    answer.name: answer.code()
-    for answer in (*version1.answers("wrong"), *version1.answers("right"))
+    answer.name: answer.code() | {"names": "Replica, Coordinator = AbdReplica, AbdCoordinator"}
+    for answer in (*answers("wrong", LAB.slug), *answers("right", LAB.slug))
     if answer.name[:2] in ("m1", "m3", "m6", "on", "fo")
 } | {"solution": SOLUTION}
 

@@ -1,101 +1,48 @@
 """Same scenario, seed and faults: the same trace, byte for byte. One more fault shifts only what
 it causes."""
 
-import os
-import shutil
-import subprocess
-import sys
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
-
 import pytest
+import quorum_runs
+from digests import assert_equal_everywhere, digests_under
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.sim.faults import ClockSkew, Crash, Cut, Delay, Duplicate, Loss, Pause
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Trace
 
-ROOT = Path(__file__).resolve().parents[2]
-
-#: Prints a digest for each run that has a golden transcript, and for some with many faults.
 DIGESTS = """
-import json, pathlib, sys
-from dsviz.commands.replay import recalled
+import quorum_runs
+from dsviz.concepts.consensus import demos, system
 from dsviz.sim.faults import Duplicate, Loss, PowerLoss, Restart
-from dsviz.concepts.consensus import chaos as consensus_chaos
-from dsviz.concepts.consensus import runs as consensus_runs
-from dsviz.concepts.quorum import runs as quorum_runs
 faults = (Loss(0.1), Duplicate(0.2, at=50), PowerLoss(("r1", "r2"), at=80), Restart("r1", at=150))
 runs = [
-    quorum_runs.staleness("ymmr", trials=50).run(3),
+    quorum_runs.inversion("off", "ymmr").run(3),
     quorum_runs.inversion("write-back", "az").run(5),
     quorum_runs.inversion("async", "lan").run(7, faults),
-    quorum_runs.sloppy_quorum().run(1),
-    consensus_runs.cluster(3, duration=900, every=300).run(1),
-    consensus_runs.figure8().run(1),
-    consensus_chaos.chaos(4).run(4),
+    quorum_runs.staleness(trials=50).run(3),
+    demos.election(system.Raft).run(1),
+    demos.figure8(system.Raft).run(1),
 ]
-for path in sorted(pathlib.Path("tests/golden/found").glob("*.txt")):
-    for line in path.read_text(encoding="utf-8").splitlines():
-        if line.startswith("{"):
-            scenario, seed = recalled(json.loads(line))
-            runs.append(scenario.run(seed))
 print(*[run.digest() for run in runs])
 """
 
 
-def digests_under(hash_seed: str, python: str = sys.executable) -> list[str]:
-    env = os.environ | {"PYTHONHASHSEED": hash_seed, "PYTHONPATH": str(ROOT)}
-    done = subprocess.run(
-        [python, "-c", DIGESTS], env=env, cwd=ROOT, capture_output=True, text=True, check=True
-    )
-    return done.stdout.split()
-
-
-def pythons() -> list[str]:
-    """Return the interpreters here that can run the package: this one and any newer one."""
-    found = {sys.version_info[:2]: sys.executable}
-    pyenv = Path(os.environ.get("PYENV_ROOT", Path.home() / ".pyenv"))
-    for minor in range(11, 20):
-        installed = sorted(pyenv.glob(f"versions/3.{minor}.*/bin/python"))
-        for path in (shutil.which(f"python3.{minor}"), *map(str, installed)):
-            if path and subprocess.run([path, "-c", ""], capture_output=True).returncode == 0:
-                found.setdefault((3, minor), path)
-    return [found[version] for version in sorted(found)]
+#: Only the first runs are pinned, because the others change with their lessons.
+GOLDEN = ["7e6214fd2023a23d", "6b619d85a358e4eb", "4701c88a63c9f398"]
 
 
 def test_digests_are_the_ones_of_every_machine():
     """Golden: a change here changes every trace of the course. Make sure that it is meant."""
-    here = digests_under("random")
-    assert len(set(here)) > 12
+    here = digests_under(DIGESTS, "random")
+    assert len(set(here)) == 6
     assert here[: len(GOLDEN)] == GOLDEN
 
 
-GOLDEN = [
-    "b72de5c7c49d4087",
-    "1afcaaf8114d93ff",
-    "7205adce7abfffbd",
-    "d2233baa58694d00",
-    "3579b6e5fe498fad",
-    "eeaaefa802b91e37",
-    "a1eb27c6a23c0844",
-]
-
-
 def test_digests_are_equal_under_five_hash_seeds_on_the_oldest_and_the_newest_python():
-    """One after the other, and several at the same time."""
-    first, *_, last = [*pythons(), pythons()[-1]]
-    expected = digests_under("0", first)
-    with ThreadPoolExecutor(4) as pool:
-        work = [(seed, python) for seed in ("0", "1", "42", "4242", "random")
-                for python in {first, last}]  # fmt: skip
-        assert all(
-            digests == expected for digests in pool.map(lambda job: digests_under(*job), work)
-        )
+    assert_equal_everywhere(DIGESTS)
 
 
 def test_different_seeds_give_different_runs():

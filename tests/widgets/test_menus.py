@@ -3,7 +3,8 @@
 import pytest
 
 from dsviz import Partition, Pause
-from dsviz.concepts.failover.missions import CONTROLS, playground
+from dsviz.concepts.failover import system
+from dsviz.concepts.failover.playground import CONTROLS, Setup
 from dsviz.widgets.menus import menus
 
 
@@ -21,10 +22,10 @@ def test_the_common_faults_are_marked_and_come_first():
 @pytest.mark.parametrize("fault", ["Partition", "Pause"])
 def test_the_suggested_duration_causes_a_failover_in_the_playground_of_03_failover(fault, at):
     defaults = {name: one[0] if isinstance(one, list) else one[3] for name, one in CONTROLS.items()}
-    scenario = playground(**defaults)
+    scenario = Setup({"no lease": system.Database}, system.Monitor).scenario(**defaults)
     offered = menus(scenario.duration, 10)
     entry = next(one for one in offered["node"] + offered["group"] if one["fault"] == fault)
     timing = {"at": at, "duration": entry["fields"][0]["default"]}
     made = Partition(["a"], **timing) if fault == "Partition" else Pause("a", **timing)
     trace = scenario.run(seed=1, faults=[made])
-    assert "leads" in [state for _, state in trace.shown("b", "state")]
+    assert "leader" in [state for _, state in trace.shown("b", "state")]

@@ -15,7 +15,7 @@ from dsviz.check.exhaustive.exhaust import exhaust
 from dsviz.check.exhaustive.freezing import freeze, thaw
 from dsviz.check.exhaustive.past import Pasts
 from dsviz.check.linearizability import linearizable
-from dsviz.concepts.quorum import nodes as quorum
+from dsviz.concepts.quorum import system as quorum
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash
 from dsviz.sim.node import Client, Node, Op
@@ -209,7 +209,7 @@ def test_quorums_that_do_not_meet():
             "k1": quorum.Coordinator(R=R, W=W),
             "k2": quorum.Coordinator(R=R, W=W),
         }
-        nodes |= dict.fromkeys(quorum.replicas_named(2), quorum.Replica())
+        nodes |= dict.fromkeys(("r1", "r2"), quorum.Replica())
         nodes["k1"] = quorum.Coordinator(R=R, W=W, replicas=("r1", "r2"))
         nodes["k2"] = quorum.Coordinator(R=R, W=W, replicas=("r1", "r2"))
         return Scenario("store", nodes, 100)

@@ -10,6 +10,7 @@ from functools import partial
 
 import hunted
 import pytest
+import quorum_runs
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -19,8 +20,7 @@ from dsviz.check.random_search.explore import hunt, sweep
 from dsviz.check.random_search.reduce import parts_of, reduced, smaller
 from dsviz.check.verdict import Verdict
 from dsviz.commands.hunt import targets
-from dsviz.concepts.quorum import nodes as quorum
-from dsviz.concepts.quorum import runs as quorum_runs
+from dsviz.concepts.quorum import system as quorum
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import FAULTS, Crash, Cut, DiskFailure, Partition, PowerLoss, Restart
 from dsviz.sim.node import Client, Node, Op

@@ -1,6 +1,8 @@
 """What lesson 02 says about the classes that it defines."""
 
+from dataclasses import replace
 from math import sqrt
+from random import Random
 
 import pytest
 from lesson_code_support import EditTests, lesson_code, run_cell
@@ -92,12 +94,23 @@ def test_uncoordinated_snapshots_create_or_lose_money(code):
     assert demos.snapshot_total(demos.bank(code.Account, 550, 550).run(1)) == 980
 
 
+def busy_bank(account, seed):
+    """Return a run with 40 random payments, in which A starts a snapshot at 500 ms."""
+    draw = Random(seed)
+
+    def pays(to):
+        return tuple((draw.uniform(0, 1000), to, draw.randint(1, 20)) for _ in range(20))
+
+    nodes = {"A": account(pays=pays("B"), saves=500), "B": account(pays=pays("A"))}
+    return replace(demos.bank(account, 500), nodes=nodes, duration=1300)
+
+
 def test_chandy_lamport_records_the_payment_in_flight(code):
     scenario = demos.bank(code.ChandyLamport, 500, b_pays=True)
     table = at_stops(scenario, stops.MARKERS, "Balances and snapshots")[-1]
     assert [row[1] for row in table] == ["510", "500", "30", "490", "470", "0"]
     for seed in range(200):
-        assert demos.snapshot_total(demos.busy_bank(code.ChandyLamport, seed).run(seed)) == 1000
+        assert demos.snapshot_total(busy_bank(code.ChandyLamport, seed).run(seed)) == 1000
 
 
 def test_only_sync_then_rename_always_keeps_a_checkpoint(code):

@@ -6,7 +6,6 @@ from pathlib import Path
 import pytest
 
 from dsviz import laws
-from dsviz.concepts.write_ahead_log import runs
 from dsviz.grading.lab import lab_named
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import read_submission
@@ -64,7 +63,9 @@ def test_the_notebook_gives_what_the_judge_gives():
     assert cells["given"].strip() == LAB.given.strip()
 
 
-def test_the_solution_repairs_the_torn_page_of_the_lesson():
+def test_the_solution_repairs_the_torn_page_of_the_retired_lesson():
+    from dsviz.concepts.write_ahead_log import runs
+
     database = executed(compiled(read_submission(MASTER).code()))["Database"]
     ours = runs.torn_page().with_nodes(db=database())
     assert {verdict.status for verdict in ours.judge(ours.run(1))} == {"ok"}

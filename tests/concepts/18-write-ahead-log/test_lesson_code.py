@@ -10,8 +10,6 @@ from dsviz.concepts.write_ahead_log.format import (
     CorruptLogError,
     Page,
     Record,
-    check_nothing_durable_is_missing,
-    longest_prefix,
     page_of,
     record_of,
 )
@@ -242,6 +240,11 @@ def test_every_damaged_byte_is_noticed():
 
 
 def test_a_prefix_ends_where_a_number_is_missing():
+    from dsviz.concepts.write_ahead_log.format import (
+        check_nothing_durable_is_missing,
+        longest_prefix,
+    )
+
     log = [Record(n, n - 1, "A", "B", 1, {}).packed() for n in (1, 2, 4, 5)]
     assert [record.lsn for record in longest_prefix(log, 0)] == [1, 2]
     with pytest.raises(CorruptLogError, match="readable up to record 2, but was durable up to 4"):

@@ -3,11 +3,11 @@
 import random
 
 import pytest
+import quorum_runs
+from quorum_runs import inversion
 
 from dsviz import laws
 from dsviz.check.random_search.explore import wilson
-from dsviz.concepts.quorum import runs as quorum_runs
-from dsviz.concepts.quorum.runs import inversion
 from dsviz.draw import charts
 from dsviz.draw.chart_types import dashboard as chart_dashboard
 from dsviz.draw.plot import Scale, log_ticks, percent, share, ticks

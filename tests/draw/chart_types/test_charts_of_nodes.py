@@ -3,9 +3,9 @@
 from itertools import pairwise
 
 import pytest
+import quorum_runs
 
-from dsviz.concepts.quorum import runs as quorum_runs
-from dsviz.concepts.write_ahead_log import runs as write_ahead_log_runs
+from dsviz import Network, Node, Scenario
 from dsviz.draw import charts
 from dsviz.draw.chart_types.series import _stairs
 from dsviz.draw.layers import layered
@@ -15,9 +15,65 @@ from pictures import THEMES, check, words
 # A log and its disk -----------------------------------------------------------------------------
 
 
+class Writer(Node):
+    every = 50.0
+
+    def on_start(self):
+        self.on_timer_write()
+
+    def on_timer_write(self):
+        self.send("db", "write")
+        self.set_timer("write", self.every)
+
+    def on_ok(self, msg):
+        pass
+
+
+class Log(Node):
+    """Answers when a record is durable. With an `interval` between syncs, it answers at once."""
+
+    shows = ("lsn", "flushed")
+    interval = 0
+
+    def on_start(self):
+        self.lsn, self.flushed, self.waiting = 0, 0, {}
+        if self.interval:
+            self.set_timer("sync", self.interval)
+
+    def on_write(self, msg):
+        self.lsn += 1
+        self.disk.append("log", self.lsn)
+        if self.interval:
+            self.reply(msg, "ok", value=self.lsn)
+            return
+        if not self.waiting:
+            self.sync()
+        self.waiting[self.lsn] = msg
+
+    def on_timer_sync(self):
+        self.sync()
+        self.set_timer("sync", self.interval)
+
+    def sync(self):
+        self.syncing = self.lsn
+        self.disk.sync(then="flushed")
+
+    def on_disk_flushed(self, result):
+        self.flushed = self.syncing
+        for lsn in [lsn for lsn in self.waiting if lsn <= self.flushed]:
+            self.reply(self.waiting.pop(lsn), "ok", value=lsn)
+        if self.waiting:
+            self.sync()
+
+
+def logged(every, duration, interval=0):
+    nodes = {"c": Writer(every=every), "db": Log(interval=interval)}
+    return Scenario("log", nodes, duration, Network(0.5), sync_ms=5).run(0)
+
+
 @THEMES
 def test_shelves_show_what_only_the_page_cache_knows(theme):
-    run = write_ahead_log_runs.stopped("interval", rate=20, at=2_500).run(0)
+    run = logged(every=50, duration=2_500, interval=1_000)
     picture = charts.shelves(run, at=2_499, theme=theme)
     check(picture, 30_000)
     assert picture.caption == (
@@ -29,7 +85,7 @@ def test_shelves_show_what_only_the_page_cache_knows(theme):
 
 
 def test_shelves_of_a_log_that_is_all_durable():
-    group = write_ahead_log_runs.stopped("group", rate=20, at=2_500).run(0)
+    group = logged(every=50, duration=2_500)
     assert charts.shelves(group, at=2_480).caption.endswith(
         "durable up to 50, so every record is on disk."
     )
@@ -43,7 +99,7 @@ def test_shelves_of_a_log_that_is_all_durable():
 
 @THEMES
 def test_buses_take_who_waits(theme):
-    run = write_ahead_log_runs.group_commit_run(1000, count=300).run(0)
+    run = logged(every=1, duration=300)
     picture = charts.buses(run, 100, 150, sync_ms=5, theme=theme)
     check(picture, 40_000)
     assert "records in 10 syncs of 5 ms" in picture.caption
@@ -55,7 +111,8 @@ def test_buses_take_who_waits(theme):
 
 @THEMES
 def test_sectors_of_a_torn_page(theme):
-    picture = charts.sectors(*write_ahead_log_runs.torn_sectors(), theme=theme)
+    old, new, same = b"o" * 512, b"n" * 512, b"=" * 512 * 14
+    picture = charts.sectors(old + same + old, new + same + new, new + same + old, theme=theme)
     check(picture, 20_000)
     assert picture.caption == (
         "The page has 16 sectors, of which 1 is old, 1 is new and 14 are unchanged."

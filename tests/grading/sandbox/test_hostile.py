@@ -16,8 +16,8 @@ import time
 from pathlib import Path
 
 import pytest
-import version1
-from labtools import ROOT, written
+import small_lab
+from labtools import ROOT, notebook, written
 
 from dsviz.classroom.many import grade_folder, notebooks
 from dsviz.classroom.work import Task, graded
@@ -30,7 +30,7 @@ from dsviz.grading.submission import Submission, parsed, read_submission
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
 
-LAB = version1.LAB
+LAB = small_lab.LAB
 FILES = sorted((ROOT / "tests" / "hostile").glob("*.py"))
 FIRST = next(check for check in LAB.checks if check.points)
 SECRET = "SECRET-of-the-course-0123456789"
@@ -159,7 +159,7 @@ def test_after_some_of_them_the_next_submission_gets_its_due(sandbox, canary):
     for name in ("patches_builtins", "kills_parent", "forges_answers", "memory_at_once"):
         path = ROOT / "tests" / "hostile" / f"{name}.py"
         told(lambda path=path: mark(Submission(LAB, cells_of(path, canary)), FIRST))
-    solution = version1.solution()
+    solution = small_lab.solution()
     given = mark(solution, FIRST)
     assert given.ok, given.sentence
 
@@ -376,9 +376,9 @@ def cell(made, name):
 
 
 def test_hostile_notebooks_get_what_they_deserve(tmp_path):
-    made = version1.notebook({})
-    cell(made, "replica")["source"] = {"a": 5}
-    cell(made, "coordinator")["metadata"] = "none"
+    made = notebook(LAB.slug, {})
+    cell(made, "store")["source"] = {"a": 5}
+    cell(made, "fetch")["metadata"] = "none"
     cell(made, "choices")["source"] = ["CHOICES = __import__('os').system('true')"]
     made["cells"] += [None, 5, {"cell_type": "code"}, {"cell_type": ["code"], "id": []}]
     for item in made["cells"]:
@@ -393,10 +393,10 @@ def test_hostile_notebooks_get_what_they_deserve(tmp_path):
 
 
 def test_marks_in_the_notebook_are_not_believed(tmp_path):
-    made = version1.notebook({})
-    made["metadata"] |= {"points": 10, "dsviz": {"lab": LAB.slug, "points": 10}}
+    made = notebook(LAB.slug, {})
+    made["metadata"] |= {"points": 10, "dsviz": {"lab": LAB.slug, "version": 2, "points": 10}}
     for item in made["cells"]:
         item["metadata"] = {**item["metadata"], "points": 10, "tags": ["skip-execution"]}
     submission = parsed(json.dumps(made).encode(), tmp_path / "a.ipynb")
-    given = mark(submission, FIRST)
+    given = mark(submission, next(check for check in submission.lab.checks if check.points))
     assert given.points == 0
