@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 from random import Random
 
@@ -54,6 +55,14 @@ def search(
     faults = (partial(_flaky_node, model), *(partial(one, servers) for one in aimed))
     starts = tuple(Start(cluster, one) for one in faults)
     return Search(name, cluster, model, tuple(properties), runs, starts=starts, start_share=0.7)
+
+
+def network_faults(base: Search, runs: int) -> Search:
+    """Return a search in which no node stops, because crash points take many of the usual runs."""
+    links = tuple(one for one in base.model.groups if isinstance(one, Links))
+    start = Start(base.cluster, partial(_unreliable_db, base.model.groups[0].names))
+    model = replace(base.model, groups=links)
+    return replace(base, name="network faults", model=model, runs=runs, starts=(start,))
 
 
 def _flaky_node(model: FaultModel, seed: int) -> Iterator[Fault]:

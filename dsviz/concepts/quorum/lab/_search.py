@@ -200,7 +200,8 @@ def outages(classes: Classes, seed: int, over: float) -> Scenario:
         op = random.choice([first for first, *_ in work.values()])
         at = _begin(op) + HOP * random.randint(0, 4) + 0.5
         # The worst moment for an outage to end is just after a retry.
-        end = _begin(op) + HOP + 50 * random.randint(5, random.choice((10, 10, 17))) + 1
+        retries = 17 if seed % 6 == 0 else random.randint(5, random.choice((10, 10, 17)))
+        end = _begin(op) + HOP + 50 * retries + 1
         apart = random.sample(replicas(n), random.randint(n // 2 + 1, n))
         faults.append(Partition((op.to,), tuple(apart), at, end - at))
     # Time without events is free, so the run waits for clients to time out and for loops to show.

@@ -9,7 +9,7 @@ from reprlib import repr as brief
 
 from dsviz.grading._search import long_outages, long_runs, odd_values
 from dsviz.grading.properties import no_errors
-from dsviz.problems._faults import fault_model, search
+from dsviz.problems._faults import fault_model, network_faults, search
 from dsviz.problems._properties import (
     Violations,
     acknowledged,
@@ -118,4 +118,5 @@ SEARCHES = (
     ),
     replace(_EVERYDAY, name="repeated requests", runs=120, probes=("open",)),
     long_outages(_EVERYDAY, 15),
+    network_faults(_EVERYDAY, 150),
 )

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.grading._search import long_outages, long_runs, odd_values
 from dsviz.grading.properties import no_errors
-from dsviz.problems._faults import fault_model, search
+from dsviz.problems._faults import fault_model, network_faults, search
 from dsviz.problems._properties import (
     Violations,
     acknowledged,
@@ -92,13 +92,15 @@ MODEL = replace(
     allows=lambda faults: sum(isinstance(one, Crash) for one in faults) <= MOST_CRASHES,
 )
 _EVERYDAY = search("everyday", everyday, MODEL, GUARANTEES, runs=550)
+_VIRAL = search("viral", viral, MODEL, GUARANTEES, runs=200)
 SEARCHES = (
     _EVERYDAY,
-    search("viral", viral, MODEL, GUARANTEES, runs=200),
+    _VIRAL,
     odd_values(
         _EVERYDAY, 20, keys=[f"example.com/{path}" for path in ("", "1", "10", "1/", "1:0")]
     ),
     long_runs(_EVERYDAY, 16, many_links, bursts=False),
     search("waves", waves, MODEL, GUARANTEES, runs=80),
     long_outages(_EVERYDAY, 15),
+    network_faults(_VIRAL, 200),
 )

@@ -8,7 +8,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.grading._search import long_outages, long_runs, odd_values
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
-from dsviz.problems._faults import fault_model, search
+from dsviz.problems._faults import fault_model, network_faults, search
 from dsviz.problems._properties import (
     Violations,
     acknowledged,
@@ -135,4 +135,5 @@ SEARCHES = (
     long_runs(_EVERYDAY, 10, times=5, bursts=False),  # the text allows more time, but no more pages
     replace(_EVERYDAY, name="repeated requests", runs=45, probes=("crawl", "lookup")),
     long_outages(_EVERYDAY, 15),
+    network_faults(_EVERYDAY, 100),
 )
