@@ -60,7 +60,8 @@ def test_the_unsolved_lab_gets_nothing_and_is_told_what_is_missing(lab):
     found = grade(read_submission(unsolved(lab)))
     assert found.points == 0, told(found)
     asked = {questions.name for questions in lab.questions}
-    missing = "not yet: " if lab.slug in LABS else "has no on_"  # a design starts from nothing
+    has_stubs = lab.slug in LABS or lab.slug == "P1-url-shortener"  # other designs start empty
+    missing = "not yet: " if has_stubs else "has no on_"
     for given in found.marks:
         what = "not yet answered" if given.name in asked else missing
         assert what in given.sentence, given.sentence
