@@ -127,6 +127,7 @@ class Lesson:
         following = [after for one, after in pairwise(self.cells) if one["id"] == cell["id"]]
         is_open = any(
             one["cell_type"] == "code"
+            and defines_code(_source(one))  # the text before a player often gives the result away
             and not one["metadata"].get("jupyter", {}).get("source_hidden")
             for one in following
         )
