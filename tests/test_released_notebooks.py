@@ -57,7 +57,7 @@ def test_a_released_notebook_runs_unchanged(release, name, tmp_path):
     client = NotebookClient(notebook, timeout=180, resources={"metadata": {"path": str(tmp_path)}})
     client.execute(env=os.environ | {"DSVIZ_HOME": str(tmp_path), "TQDM_DISABLE": "1"})
     outputs = [output for cell in notebook.cells for output in cell.outputs]
-    assert outputs
+    assert outputs or not notebook.cells  # the list of design problems has no code
     if name.startswith("solutions/"):
         text = "\n".join(one.get("text") or one.data.get("text/plain", "") for one in outputs)
         marks = re.findall(r"(\S.*?) +(\d+)/(\d+)  ", text)

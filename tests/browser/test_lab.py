@@ -54,7 +54,7 @@ def test_the_search_shows_a_failing_run_and_then_the_faulty_steps_hints(open_not
     slug = "11-consensus"
     [bug] = [one for one in answers("rare", slug) if one.name == "term_and_length"]
     start = f"from dsviz import Node, open_lab\nlab = open_lab({slug!r})"
-    page = open_notebook([start, *bug.code().values(), "lab.search(Raft)"], height=1400)
+    page = open_notebook([start, *bug.code().values(), "lab.search(Raft, seed=2)"], height=1400)
 
     result = page.locator(".dk-check")
     expect(result).to_contain_text("The search found a violation in run", timeout=60_000)
