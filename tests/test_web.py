@@ -194,16 +194,17 @@ def test_the_browser_gets_the_bundled_player_and_its_icons_but_not_its_sources()
 
 
 @pytest.mark.parametrize(
-    ("text", "collapsed", "waits"),
+    ("text", "source", "collapsed", "waits"),
     [
-        ("The fix:", False, False),
-        ("It failed.\n\nThe fix:", False, True),
-        ("It failed.", True, True),
+        ("The fix:", "class Fixed: ...", False, False),
+        ("It failed. Watch.", "Player(run)", False, True),
+        ("It failed.\n\nThe fix:", "class Fixed: ...", False, True),
+        ("It failed.", "class Fixed: ...", True, True),
     ],
 )
-def test_a_paragraph_that_introduces_visible_code_is_not_hidden(text, collapsed, waits):
+def test_a_paragraph_that_introduces_visible_code_is_not_hidden(text, source, collapsed, waits):
     told = {"cell_type": "markdown", "id": "text", "source": text, "metadata": {}}
-    code = {"cell_type": "code", "id": "fix", "source": "x = 1", "outputs": []}
+    code = {"cell_type": "code", "id": "fix", "source": source, "outputs": []}
     code["metadata"] = {"jupyter": {"source_hidden": collapsed}}
     page = Lesson(ROOT / "course/00-start-here.ipynb", [told, code])
     assert ('class="opening"' in page._text_cell(told)) == waits

@@ -150,7 +150,11 @@ RETRIES = (
     _situation(_TEXT.name("older-record-retried"), (10, 30, 50), 140, Cut("b1", "p", 5, 30)),
     _situation(_TEXT.name("retry-arrives-before-commit"), (10, 50), 170, Pause("b3", 45, 70)),
     _situation(
-        _TEXT.name("retry-reaches-new-leader"), (10, 50), 270, Cut("b1", "p", 45, 40), Crash("b1", 75),
+        _TEXT.name("retry-reaches-new-leader"),
+        (10, 50),
+        270,
+        Cut("b1", "p", 45, 40),
+        Crash("b1", 75),
     ),
     _situation(
         _TEXT.name("overtaken-record"),
