@@ -152,7 +152,7 @@ def test_a_fault_is_injected_and_a_second_future_opened(read):
     player.root.get_by_role("tab", name="what-if 1").wait_for()
     player.node("r1").click()
     player.menu_item("Crash").click()
-    player.root.get_by_role("tab", name="crash r1").wait_for()
+    player.root.get_by_role("tab", name="crash replica 1").wait_for()
     player.button("why …").click()
     player.root.locator(".ds-menu .ds-item button").first.click()
     player.root.locator(".ds-why .ds-step").first.wait_for()

@@ -113,7 +113,7 @@ def test_a_field_that_one_of_the_learners_nodes_misses_may_be_the_fault_of_eithe
 def test_an_exception_is_shown_once_and_without_a_rule_that_the_learner_has_not_met():
     submission, check, _ = with_slip(FIRST, "self.total +=", "total +=")
     failed = checked(submission, check)
-    assert _failure("Step 1 has not passed yet.", failed).note == ""
+    assert _failure(submission.lab, "Step 1 has not passed yet.", failed).note == ""
     case = failed.counterexample
     player = player_of(case, case.scenario.checks, (failed.trace, failed.verdict))
     assert (player.verdicts, player._view["notice"]) == ([], "")
