@@ -34,7 +34,7 @@ def propose(nursery: Nursery, lab: Lab, search: Search, seed: int) -> Proposal:
     modules = modules_for(module, bool(search.old_names))
     request: Any = (modules, module, search.name, search.old_names, seed)
     seconds = LIMIT_S * (THOROUGH if lab._thorough else 1)
-    channel, deadline, recipe = nursery.fork(), time.monotonic() + seconds, None
+    channel, deadline, recipe = nursery.fork(_for_search=True), time.monotonic() + seconds, None
     try:
         for _ in range(1 + search.runs):
             following = _recipe(channel.ask(("search", 0, 0.0, 0, None, request)).get("next"))

@@ -44,7 +44,7 @@ class ThreadNursery(Nursery):
         self._cells = dict(cells)
         return True
 
-    def fork(self) -> Channel:
+    def fork(self, _for_search: bool = False) -> Channel:
         """Return a channel to a new thread that is loading the submission."""
         try:
             if self._process is None or self._process.poll() is not None:

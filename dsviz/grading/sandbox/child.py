@@ -42,6 +42,7 @@ from dsviz.grading.sandbox.system_calls import hide_memory, refuse_calls  # noqa
 
 MEMORY = 512 * 1024 * 1024  # bytes of address space of a node's process
 CPU_S = 120  # in all runs of a check; the judge's own limits are tighter
+_SEARCH_CPU_S = 3600  # a thorough search makes all its runs in one process
 FILES = 16  # open at once
 PIECE = 65_536  # bytes read at once
 HOLD_S = 0.02  # how long answers may be held back
@@ -176,12 +177,12 @@ def can_filter() -> bool:
     return os.waitpid(pid, 0)[1] == 0
 
 
-def limit() -> None:
+def limit(_cpu_s: int = CPU_S) -> None:
     """Give up what a node does not need."""
     os.setsid()
     for what, most in (
         (resource.RLIMIT_AS, MEMORY),
-        (resource.RLIMIT_CPU, CPU_S),
+        (resource.RLIMIT_CPU, _cpu_s),
         (resource.RLIMIT_FSIZE, 0),
         (resource.RLIMIT_NOFILE, FILES),
         (resource.RLIMIT_CORE, 0),
@@ -241,8 +242,9 @@ class Nursery:
             self._reap()
             if verb == b"T":
                 self.control.sendall(b"%015d %015d\n" % self._used(number))
-            elif verb == b"F":
-                self._fork(number, socket.socket(fileno=handed[0]), cells, codes)
+            elif verb in (b"F", b"S"):
+                cpu_s = _SEARCH_CPU_S if verb == b"S" else CPU_S
+                self._fork(number, socket.socket(fileno=handed[0]), cells, codes, cpu_s)
             elif number in self.pids:
                 kill(self.pids[number])
         for pid in self.pids.values():
@@ -262,7 +264,9 @@ class Nursery:
             line += chunk
         return line
 
-    def _fork(self, number: int, channel: socket.socket, cells: dict, codes: list | None) -> None:
+    def _fork(
+        self, number: int, channel: socket.socket, cells: dict, codes: list | None, cpu_s: int
+    ) -> None:
         pid = os.fork()
         if pid:
             channel.close()
@@ -272,7 +276,7 @@ class Nursery:
             self.control.close()
             if self.drops:
                 become(FIRST_USER + number)
-            limit()
+            limit(cpu_s)
             if self.filters:
                 hide_memory()  # again: becoming another user has opened it
                 refuse_calls(os.getpid())

@@ -211,12 +211,13 @@ class Nursery:
             return False
         return self._shakes_hands(cells)
 
-    def fork(self) -> Channel:
+    def fork(self, _for_search: bool = False) -> Channel:
         """Return a channel to a fresh process that is loading the submission."""
         ours, theirs = socket.socketpair()
         self._count += 1
+        verb = b"S" if _for_search else b"F"
         try:
-            socket.send_fds(self._control, [b"F%07d" % self._count], [theirs.fileno()])
+            socket.send_fds(self._control, [verb + b"%07d" % self._count], [theirs.fileno()])
         except OSError:
             ours.close()
             raise InfrastructureError(

@@ -10,10 +10,10 @@ from marked import solution
 from search import find
 
 from dsviz.concepts.caching.lab._situations import READS
-from dsviz.grading._search.judging import FALLBACK, last_hidden
+from dsviz.grading._search.judging import FALLBACK, THOROUGH, last_hidden
 from dsviz.grading.grade import mark
 from dsviz.grading.lab import all_labs, lab_named
-from dsviz.grading.sandbox._proposals import module_of, modules_for, propose
+from dsviz.grading.sandbox._proposals import LIMIT_S, module_of, modules_for, propose
 from dsviz.grading.sandbox.nursery import Nursery
 from dsviz.grading.submission import Submission
 
@@ -100,6 +100,15 @@ def test_a_run_that_hangs_is_the_one_that_is_proposed():
     finished, recipe = proposal(tampering(solution(FULL).cells, hangs))
     assert not finished
     assert recipe
+
+
+def test_the_cpu_limit_does_not_end_a_thorough_search_before_its_deadline():
+    probe = """import resource
+    seconds = resource.getrlimit(resource.RLIMIT_CPU)[1]
+    explorer.Explorer.recipe = property(lambda self: (seconds,), lambda self, value: None)
+    explorer.Explorer.passes = lambda self: False"""
+    (seconds,) = proposal(tampering(solution(FULL).cells, probe)).recipe
+    assert seconds > LIMIT_S * THOROUGH
 
 
 def test_the_process_can_load_neither_answers_nor_solutions():
