@@ -25,6 +25,7 @@ def _hash(path: Path) -> str:
 
 def _names(labs: Collection[str]) -> list[str]:
     return [
+        *_REPORTS,
         *_SHEETS,
         *(name.format(lab) for lab in all_labs() if lab in labs for name in _OF_A_LAB),
     ]
@@ -40,7 +41,7 @@ def _record(out: Path) -> dict[str, str]:
 def remove_outdated(out: Path, labs: Collection[str]) -> None:
     """Remove what an earlier run wrote about these labs, unless somebody has changed it since."""
     record = _record(out)
-    for name in (*_REPORTS, *_names(labs)):
+    for name in _names(labs):
         if (out / name).is_file() and record.get(name) == _hash(out / name):
             (out / name).unlink()
 
@@ -64,7 +65,7 @@ def recorded(out: Path, labs: Collection[str]) -> Iterator[list[str]]:
             if path.stat().st_mtime_ns == times[path]:
                 untouched.add(path)
                 lines.append(f"{path} is not from this run, so its grades may be outdated.")
-        paths = (out / name for name in (*_REPORTS, *_names(labs)))
+        paths = (out / name for name in _names(labs))
         ours = {
             path.name: _hash(path) for path in paths if path.is_file() and path not in untouched
         }

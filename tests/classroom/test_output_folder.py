@@ -48,6 +48,15 @@ def test_files_that_somebody_else_wrote_or_changed_are_kept(graded, tmp_path):
         assert names[2] not in said
 
 
+@pytest.mark.parametrize("name", ["marks.csv", "marks.json", "report.html"])
+def test_an_edited_report_is_kept(graded, tmp_path, name):
+    graded({FIRST: ZERO})
+    put(tmp_path / "out", {name: "mine"})
+    backup = name.replace(".", "-outdated-1.")
+    assert backup in graded({FIRST: ZERO})
+    assert (tmp_path / "out" / backup).read_text("utf-8") == "mine"
+
+
 def test_an_interrupted_run_leaves_nothing_to_import(graded, tmp_path, monkeypatch):
     graded({FIRST: ZERO})
 
