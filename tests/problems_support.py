@@ -21,21 +21,33 @@ def independent(slug):
     return {path.stem: path.read_text(encoding="utf-8") for path in paths}
 
 
-def correct(slug):
+def _whole(slug):
     return {name: source_of(slug, name) for name in REFERENCES} | independent(slug)
 
 
-def wrong(slug):
-    """Return each design of ``wrong.toml`` by name, with the rules of which it breaks one."""
-    bases, found = correct(slug) | {OBVIOUS: source_of(slug, OBVIOUS)}, {}
-    for name, about in tomllib.loads((CONCEPTS / slug / "wrong.toml").read_text("utf-8")).items():
+def _changed(slug, file):
+    """Yield the name, the source and the table of each design in a file of changes."""
+    bases = _whole(slug) | {OBVIOUS: source_of(slug, OBVIOUS)}
+    for name, about in tomllib.loads((CONCEPTS / slug / file).read_text("utf-8")).items():
         source = bases[about.get("base", "a")]
         for change in about["change"]:
             was, now = change["was"].strip("\n"), change["now"].strip("\n")
             assert source.count(was) == 1, f"{slug}, {name}: {was!r} must appear exactly once"
             source = source.replace(was, now)
-        found[name] = name, source, {about["rule"], *about.get("or_rules", ())}
-    return found
+        yield name, source, about
+
+
+def correct(slug):
+    """Return the references, the independent designs and those of ``right.toml``, by name."""
+    return _whole(slug) | {name: source for name, source, _ in _changed(slug, "right.toml")}
+
+
+def wrong(slug):
+    """Return each design of ``wrong.toml`` by name, with the rules of which it breaks one."""
+    return {
+        name: (name, source, {about["rule"], *about.get("or_rules", ())})
+        for name, source, about in _changed(slug, "wrong.toml")
+    }
 
 
 def classes_in(lab, source):

@@ -33,6 +33,7 @@ from dsviz.trace import Trace
 from dsviz.trace._history import Operation
 
 TOP, MARGIN_PERCENT = 10, 2
+ROUNDING = 1e-9  # a count may be a float, and 0.02 * 41 is slightly more than 0.82
 
 
 def _top(op: Operation) -> str:
@@ -84,7 +85,7 @@ def no_count_is_too_high(trace: Trace) -> Violations:
     for op, sent, margin in _answers(trace):
         most = _tally(sent)
         for tag, count in op.result:
-            if count > most[tag] + margin:
+            if count > most[tag] + margin + ROUNDING:
                 truth = f"the batches sent by then add up to {most[tag]}"
                 yield f"{_top(op)} has {count} for {tag}, but {truth} (margin {margin:g})", op
 
@@ -97,7 +98,7 @@ def no_count_is_too_low(trace: Trace) -> Violations:
         listed = dict(op.result)
         cutoff = min(listed.values()) if len(listed) == TOP else 0
         for tag, least in due.items():
-            if listed.get(tag, cutoff) < least - margin:
+            if listed.get(tag, cutoff) < least - margin - ROUNDING:
                 said = f"has {listed[tag]} for {tag}" if tag in listed else f"omits {tag}"
                 if cutoff and tag not in listed:
                     said = f"ends with a count of {cutoff} and {said}"
