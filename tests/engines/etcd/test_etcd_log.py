@@ -38,6 +38,7 @@ def test_clients_share_syncs_a_torn_tail_is_mended_and_rot_is_refused():
         refused = c.start("e2")
         assert not refused.ok
         assert refused.text == "start e2: it exits (discovery failed: walpb: crc mismatch)"
+        c.settle()  # e2 may have become the leader, and a put that is forwarded to it is lost
         assert c.put("k", 1).ok
 
 
