@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import combinations
-from math import inf
+from math import comb, inf
 from typing import NamedTuple
 
 from dsviz.check.verdict import Verdict
@@ -74,9 +74,9 @@ class _Server:
     """What the balancer knows of a server."""
 
     errors: int = 0
-    earliest: float = 0.0  # when its rest ends, if failures during a rest do not extend it
-    latest: float = 0.0  # and if they do
-    passed_over: int = 0
+    ends: tuple[float, ...] = ()  # when its cooldown may end, as each failure may restart it
+    latest: float = 0.0  # the last of those
+    passed_over: float = 0
     trials: bool = True  # whether a half-open server is limited to one request
     flying: list[float] = field(default_factory=list)  # when each of its tries was sent
 
@@ -84,16 +84,16 @@ class _Server:
         """Note how a try ended."""
         self.errors, self.passed_over = 0 if well else self.errors + 1, 0
         if well:
-            self.earliest = self.latest = 0.0
+            self.ends, self.latest = (), 0.0
         elif self.errors >= limit:
             self.latest = at + REST
-            self.earliest = self.earliest if at < self.earliest + EXACTLY else self.latest
+            self.ends = (*(end for end in self.ends if at < end + EXACTLY), self.latest)
 
     def ready(self, at: float) -> bool | None:
         """Whether it may get a request, or None if either answer is right."""
         if not self.latest:
             return True
-        if at < self.earliest - EXACTLY:
+        if at < self.ends[0] - EXACTLY:
             return False
         if self.trials and any(sent > self.latest for sent in self.flying):
             return False
@@ -159,7 +159,7 @@ def _breaches(trace: Trace, step: int, spread: bool) -> Iterator[tuple[float, in
         if work is not None and work.dst in servers:
             if breach := _wrong_choice(servers, at, work.dst, failed):
                 yield at, seq, breach
-            if breach := _passed_over(servers, at, work.dst):
+            if breach := _passed_over(servers, at, work.dst, failed, step):
                 yield at, seq, breach
             allowed = [name for name, server in servers.items() if server.ready(at) is not False]
             if spread and 2 * len(allowed) < len(SERVERS):
@@ -226,11 +226,22 @@ def _wrong_among(
     return LESS_BUSY, said
 
 
-def _passed_over(servers: dict[str, _Server], at: float, to: str) -> Breach | None:
+def _passed_over(
+    servers: dict[str, _Server], at: float, to: str, failed: str, step: int
+) -> Breach | None:
+    ready = [name for name, server in servers.items() if server.ready(at)]
+    available = SERVERS if 2 * len(ready) < len(SERVERS) else ready
+    loads = [len(servers[name].flying) for name in available if name != failed]
     for name, server in servers.items():
-        waits = server.ready(at) and name != to
-        server.passed_over = server.passed_over + 1 if waits else 0
-        if server.passed_over == PASSED_OVER and not server.latest:
+        if name == to or name not in ready:
+            server.passed_over = 0
+        elif server.latest or step < STEPS[LESS_BUSY]:
+            server.passed_over += 1
+        else:  # it may lose every tie, so an attempt counts less if few draws would favor it
+            wins = sum(load > len(server.flying) for load in loads)
+            server.passed_over += min(1, len(SERVERS) * wins / comb(len(loads), 2))
+        # A finished balancer ejects servers even in the runs of the steps before its breakers.
+        if server.passed_over >= PASSED_OVER and server.errors < LIMIT:
             return UNUSED, f"{name} had got none of the last {PASSED_OVER} attempts"
         if server.passed_over >= PASSED_OVER and server.latest:
             said = (

@@ -145,7 +145,7 @@ CHECKS = (
     step("metadata", PRODUCING, _producer("VersionedProducer"), *HEARS[:2]),
     step(
         "barrier",
-        _few(MOVES, *PROMISES[1:], resizes_once),
+        _few(MOVES, *PROMISES[1:], resizes_once, wait=WITHIN),
         _producer("Producer"),
         OLD_PARTITION_PAUSES,
     ),
