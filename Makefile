@@ -77,7 +77,7 @@ help:
 	@echo "make notebooks executes course/ and solutions/ and stores what they show"
 	@echo "make rebuild   regenerates all that belongs to one lesson and its lab, as in LESSON=04-quorum"
 	@echo "make pictures  records the README's animation of the player"
-	@echo "make new       begins a lesson: all its files from templates, as in LESSON=25-your-topic"
+	@echo "make new       begins a lesson: most of its files from templates, as in LESSON=25-your-topic"
 	@echo "make site      builds the web edition into build/site: static pages for any web server"
 	@echo "make bench     measures the simulator and the judges beside their peers, into build/bench.json"
 	@echo "make clean     removes $(VENV) and every cache, and nothing in $(COPY)/"
