@@ -150,7 +150,7 @@ def test_an_undeclared_package_is_found():
 
 
 def test_contributors_are_told_of_every_file_that_make_new_makes():
-    told = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
+    told = (ROOT / "docs/lessons.md").read_text(encoding="utf-8")
     made = places("25-your-topic").values()
 
     def is_told(path):

@@ -1,4 +1,4 @@
-"""Every concept's folder has the files that CONTRIBUTING.md lists, and a test of an edit."""
+"""Every concept's folder has the files that docs/lessons.md lists, and a test of an edit."""
 
 import pytest
 from labtools import ROOT
