@@ -53,6 +53,13 @@ def test_the_search_finds_a_wrong_answer_in_the_stored_run(lab):
     assert find(alone, wrong_answers(lab)[name], lab.hidden_seeds[-1])[1:] == runs[name]
 
 
+def test_an_ack_also_confirms_the_earlier_entries_that_were_not_resent():
+    lab = LABS["08-leader-follower-replication"]
+    [answer] = [one for one in answers("right", lab.slug) if one.name == "keeps_earlier_writes"]
+    [search] = [one for one in lab._searches if one.name == "epochs"]
+    assert replayed(lab, answer.code(), search, (225130, 511576)).holds
+
+
 def rare_answers():
     """Each one's stored run is replayed above. CI also grades one of each lab."""
     for slug in LABS:

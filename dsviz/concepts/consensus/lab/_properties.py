@@ -7,6 +7,7 @@ from dsviz.check.timeline import field
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consensus.lab import _invariants as invariants
 from dsviz.concepts.consensus.lab._cluster import WITHIN
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import Rule, promises
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Property
@@ -85,6 +86,7 @@ SAVED = promises.saves_before_sending(
 )
 ELECTED: tuple[Property, ...] = (no_errors, one_leader, SAVED, somebody_leads)
 *_LOG, _GOES_ON = promises.log(WITHIN)[1:]
+_GOES_ON = relies_on("faults")(_GOES_ON)  # a script sends writes to the leaders that they produce
 REPLICATED: tuple[Property, ...] = (
     no_errors,
     one_leader,

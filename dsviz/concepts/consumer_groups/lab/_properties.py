@@ -16,6 +16,7 @@ from dsviz.concepts.consumer_groups.lab._coordinator_properties import (
 )
 from dsviz.concepts.consumer_groups.lab._history import Act, acts, broken, count
 from dsviz.concepts.consumer_groups.lab._invariants import SAVED, saves_before_announcing
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.lab import Rule
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
@@ -175,6 +176,7 @@ def _excuses(act: Act) -> bool:
 
 
 @labeled("processing continues")
+@relies_on("faults")
 def goes_on(trace: Trace) -> Verdict:
     """Judge: while nobody fails, a member that keeps a partition works on without a pause, and no
     record is worked on twice (unless somebody was thrown out)."""

@@ -31,6 +31,7 @@ from dsviz.concepts.cqrs.lab._situations import (
     TELLS,
 )
 from dsviz.content._wording import feedback_text
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     Setting,
     Situation,
@@ -74,6 +75,7 @@ def one_shop(
     return Scenario("one shop", nodes, duration, Network(2.0))
 
 
+@relies_on("operations")
 def ends_with_new_points(trace: Trace) -> Verdict:
     """Check that the last page of a small run with a rebuild uses the new points."""
     name, label = "the view catches up", "the rebuild is finished"

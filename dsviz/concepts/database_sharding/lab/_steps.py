@@ -20,6 +20,7 @@ from dsviz.concepts.database_sharding.lab._situations import (
     STRAGGLERS,
 )
 from dsviz.content._wording import feedback_text
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     Setting,
     Situation,
@@ -112,6 +113,7 @@ def all_are_answered(trace: Trace) -> Verdict:
     return Verdict(name, "ok", "Every request was answered.", label=label)
 
 
+@relies_on("faults", "operations")
 def copy_is_complete(trace: Trace) -> Verdict:
     """Check that s2 acknowledges what it has, and ends with as many entries as s1."""
     name, label = "acked records survive", "the copy is complete"
@@ -126,6 +128,7 @@ def copy_is_complete(trace: Trace) -> Verdict:
     return Verdict(name, "violated", said, trace.duration, label=label)
 
 
+@relies_on("move")
 def moves_as_requested(trace: Trace) -> Verdict:
     """Check that the map of a small run changes once for each request, and no more."""
     name, label = "the bucket arrives", "the bucket moves as requested"

@@ -6,6 +6,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.exactly_once.lab import _invariants as invariants
 from dsviz.concepts.exactly_once.lab._cluster import WITHIN
 from dsviz.grading._checking.long_runs import needs_the_whole_run
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     Rule,
     promises,
@@ -15,6 +16,7 @@ from dsviz.trace import Trace
 
 
 @needs_the_whole_run
+@relies_on("read", "audit")
 def all_or_nothing(trace: Trace) -> Verdict:
     """Check that in the end both logs have the same results."""
     name, history = "all or nothing", trace.history()

@@ -10,6 +10,7 @@ from dsviz.check.timeline import Step, field, timeline, with_last_save
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.failover.lab._cluster import LEASE, SERVERS, SYNC
 from dsviz.concepts.failover.lab._invariants import SAVED
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Message, Trace
 
@@ -167,6 +168,7 @@ def answered_once(trace: Trace) -> Verdict:
     return Verdict(ONCE, "ok", "No request was answered twice.")
 
 
+@relies_on("read")
 def requests_succeed(trace: Trace) -> Verdict:
     """Check that every write is acknowledged, and that one of the last two reads succeeds."""
     for op in trace.history():

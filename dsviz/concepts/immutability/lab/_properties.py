@@ -8,6 +8,7 @@ from functools import partial
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.immutability.lab import _invariants as invariants
 from dsviz.concepts.immutability.lab._cluster import SETTLED
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import Rule, promises
 from dsviz.grading.lab import Property
 from dsviz.grading.properties import no_errors
@@ -20,6 +21,7 @@ def _of_the_list(judge: Property, trace: Trace) -> Verdict:
     return replace(verdict, sentence=verdict.sentence.replace("the log", "the list"))
 
 
+@relies_on("write")
 def some_write_succeeds(trace: Trace) -> Verdict:
     """Check that an append was acknowledged, for runs that test nothing else about progress."""
     if any(op.f == "write" and op.status == "ok" for op in trace.history()):

@@ -11,6 +11,7 @@ from dsviz.concepts.immutability.lab._cluster import Send, scripted, shopping
 from dsviz.concepts.immutability.lab._properties import PROMISES
 from dsviz.concepts.immutability.lab._situations import CLASSES
 from dsviz.content._wording import feedback_text
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import Setting, Situation, step
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Check
@@ -38,6 +39,7 @@ def publish(at: float, version: int, items: tuple[str, ...]) -> Send:
     return Send(at, "publish", version, items)
 
 
+@relies_on("write")
 def every_write_is_acknowledged(trace: Trace) -> Verdict:
     """Check that the last write of each client gets its ok. It may have replaced earlier ones."""
     name, label = "goes on", "every write finishes"

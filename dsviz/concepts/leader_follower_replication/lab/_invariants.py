@@ -10,6 +10,7 @@ from typing import Any
 
 from dsviz.check.timeline import Saved, Step, field, timeline
 from dsviz.check.verdict import Verdict
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.trace import Message, Trace
 
 MATCHING = "a follower acknowledges only matching entries"
@@ -30,6 +31,7 @@ def followers_are_truthful(trace: Trace) -> Verdict:
     return _first_violation(trace, _Cluster(waits=False, fences=False))
 
 
+@relies_on("faults")
 def replicates_without_fencing(trace: Trace) -> Verdict:
     """Leave out epochs, for the steps in which a follower still accepts any leader."""
     return _first_violation(trace, _Cluster(fences=False))
@@ -147,7 +149,7 @@ class _Cluster:
         if request is None or request.kind != "write" or not self.waits:
             return None
         entry = self.places.get(request.value)
-        if entry in self.confirmed[msg.src]:
+        if self._is_confirmed(entry, msg.src):
             return None
         said = f"{msg.src} acknowledged write {request.value} at {step.time:,.0f} ms"
         cause = self.handling.get(step.event)
@@ -159,6 +161,16 @@ class _Cluster:
             said += f" in epoch {epoch}, although it had stored that write in epoch {entry[1]}"
             return step.violation(REPLACED, f"{said}, and another entry has replaced it since")
         return step.violation(REPLICATED, f"{said}, before any follower had confirmed it")
+
+    def _is_confirmed(self, entry: tuple[int, int] | None, leader: str) -> bool:
+        """An ack also covers what preceded a confirmed entry when it was made, if not resent."""
+        if entry in self.confirmed[leader]:
+            return True
+        covered = set(self.confirmed[leader])
+        for epoch in sorted(filter(None, self.logs), reverse=True):
+            last = max((place for place, its in covered if its == epoch), default=0)
+            covered.update(one for one in self.logs[epoch].items() if one[0] < last)
+        return entry in covered
 
     def _shows(self, step: Step) -> Verdict | None:
         server, shown = step.node, self.shown[step.node]

@@ -11,6 +11,7 @@ from typing import Any
 from dsviz.check.timeline import Saved, field, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.leader_follower_replication.lab._invariants import CURRENT, MATCHING, SAVED
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Message, Trace
 from dsviz.trace._history import Operation
@@ -161,6 +162,7 @@ def every_write_is_acknowledged(trace: Trace) -> Verdict:
     return _acknowledged(trace, _operations(trace, "write"))
 
 
+@relies_on("write")
 def last_write_is_acknowledged(trace: Trace) -> Verdict:
     """Check the write that a step's run sends after its last failover."""
     return _acknowledged(trace, _operations(trace, "write")[-1:])

@@ -11,6 +11,7 @@ from dsviz.concepts.log_based_storage.lab._cluster import crowded
 from dsviz.concepts.log_based_storage.lab._properties import PROMISES
 from dsviz.concepts.log_based_storage.lab._situations import CRASH_THEN_POWER, RUNS, RUSH
 from dsviz.content._wording import feedback_text
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     Setting,
     Situation,
@@ -57,6 +58,7 @@ def small_store(classes: Classes, seed: int, over: float, until: float = 75) -> 
     return Scenario("a small store", nodes, end + 7, Network(1.0), sync_ms=1.0)
 
 
+@relies_on("faults")
 def all_are_answered(trace: Trace) -> Verdict:
     """Check that every request has its response at the end of a run without faults."""
     name, label = "it goes on", "requests are answered"

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_acks.lab._invariants import BROKERS, MIN
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.sim.faults import Crash, Cut
@@ -167,6 +168,7 @@ def _last_role(trace: Trace) -> Step:
     return [step for step in timeline(trace) if step.sends("role")][-1]
 
 
+@relies_on("operations")
 def records_are_acknowledged(trace: Trace) -> Verdict:
     """Check that the records are acknowledged, or only the last one if the first leader crashed."""
     writes = [op for op in trace.history() if op.f == "write"]

@@ -20,6 +20,7 @@ from dsviz.concepts.producer_batching.lab._situations import (
     SENDS_AGAIN,
 )
 from dsviz.content._wording import feedback_text
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     Setting,
     Situation,
@@ -33,6 +34,7 @@ from dsviz.trace import Trace
 _TEXT = feedback_text(__file__)
 
 
+@relies_on("operations")
 def all_are_acknowledged(trace: Trace) -> Verdict:
     """Check that every record has got `ok` by the end of a run with only brief faults."""
     name, label = "goes on", "every record is acknowledged"

@@ -8,6 +8,7 @@ from typing import Any
 
 from dsviz.check.timeline import Step, field, timeline
 from dsviz.check.verdict import Verdict
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import promises
 from dsviz.sim.faults import Partition
 from dsviz.trace import Message, Trace
@@ -211,6 +212,7 @@ def _answered(trace: Trace, name: str) -> Verdict:
     return _holds(name)
 
 
+@relies_on("faults")
 def requests_are_answered(trace: Trace) -> Verdict:
     """Check that every request is answered, in a run that needs no retries."""
     return _answered(trace, ANSWERED)

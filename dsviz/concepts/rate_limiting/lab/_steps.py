@@ -12,6 +12,7 @@ from dsviz.concepts.rate_limiting.lab._properties import (
     shares_fit_the_limit,
     shares_follow_the_traffic,
 )
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import Situation, step
 from dsviz.sim.node import Node
 
@@ -30,7 +31,11 @@ _LOCAL = replace(runs.ONE, promises=BASIC)
 _GRANTED = replace(runs.ONE, promises=(*BASIC, shares_follow_the_traffic))
 #: Until step 4, the shares may exceed the limit while they move, but not once they have settled.
 _SETTLED = replace(
-    runs.ONE, promises=(*_GRANTED.promises, partial(shares_fit_the_limit, since=305 + SETTLE))
+    runs.ONE,
+    promises=(
+        *_GRANTED.promises,
+        relies_on("operations")(partial(shares_fit_the_limit, since=305 + SETTLE)),
+    ),
 )
 
 CHECKS = (

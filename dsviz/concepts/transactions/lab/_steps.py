@@ -2,13 +2,25 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from functools import partial
+
 from dsviz.concepts.transactions.lab import _situations as runs
+from dsviz.concepts.transactions.lab._properties import aborts_have_a_reason
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import Situation, step
 from dsviz.grading.lab import Check
 
+# A transaction without its writes is read-only, and only a later step lets all of those commit.
+_ABORTS = relies_on("write")(partial(aborts_have_a_reason))
+_RUNS = replace(
+    runs.RUNS,
+    promises=tuple(_ABORTS if one is aborts_have_a_reason else one for one in runs.RUNS.promises),
+)
+
 
 def _step(id: str, written: str, *situations: Situation) -> Check:
-    return step(id, runs.RUNS, {"Store": written}, *situations)
+    return step(id, _RUNS, {"Store": written}, *situations)
 
 
 CHECKS = (

@@ -6,12 +6,14 @@ from math import inf
 
 from dsviz.check.verdict import Verdict
 from dsviz.dives.lab_messages import steps
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     promises,
 )
 from dsviz.trace import Trace
 
 
+@relies_on("operations")
 def records_are_complete(trace: Trace) -> Verdict:
     """Check the fields of the records that b1 sends to its followers in epoch 1."""
     name = "records have the right fields"

@@ -36,6 +36,7 @@ from dsviz.dives.message_log.lab._step_properties import (
     records_are_complete,
     replies_once,
 )
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     Situation,
     step,
@@ -69,7 +70,7 @@ def _cut_off_followers(at: float, duration: float) -> list[Fault]:
 STORING = (no_record_twice, in_order, nothing_is_lost)
 APPENDING = (*STORING, offsets_are_right, all_are_acknowledged)
 COMMITTING = (
-    partial(invariants.reveals_only_what_is_safe, reads=False),
+    relies_on("faults")(partial(invariants.reveals_only_what_is_safe, reads=False)),
     replies_once,
     *STORING,
     goes_on,

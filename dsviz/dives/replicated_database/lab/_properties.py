@@ -8,6 +8,7 @@ from dsviz.dives.replicated_database.lab import _invariants as invariants
 from dsviz.dives.replicated_database.lab import _search_properties as search
 from dsviz.dives.replicated_database.lab import _step_properties as steps
 from dsviz.dives.replicated_database.lab._cluster import WITHIN
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     Rule,
     promises,
@@ -44,7 +45,9 @@ INVARIANTS = (
         "saved first", "state is saved before it is announced", ("flushed", "request_vote", "vote")
     ),
 )
-JUDGED = (*promises.log(WITHIN), *INVARIANTS, reads_are_new)
+*_LOG, _GOES_ON = promises.log(WITHIN)
+# The cash machine knows only a, and writes until the last fault ends.
+JUDGED = (*_LOG, relies_on("faults")(_GOES_ON), *INVARIANTS, reads_are_new)
 RULES = {
     "saved first": Rule(1, "If the power fails just after this message, what is on the disk?"),
     invariants.TRUE: Rule(1, "Which of these records came from the primary of this epoch?"),

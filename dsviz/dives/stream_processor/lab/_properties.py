@@ -11,6 +11,7 @@ from dsviz.check.verdict import Verdict, labeled
 from dsviz.dives.lab_messages import steps
 from dsviz.dives.stream_processor.lab import _invariants, _step_properties
 from dsviz.dives.stream_processor.lab._cluster import LIMIT, SOURCES, Payment, payments
+from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import Rule, promises
 from dsviz.grading.kit.deeds import sent
 from dsviz.grading.kit.promises import saves_before_sending
@@ -51,6 +52,7 @@ def _twice(one: Line, other: Line) -> str:
 
 
 @labeled("no payment is silently lost")
+@relies_on("faults", "operations")
 def nothing_is_missing(trace: Trace) -> Verdict:
     """Check that in the end each payment is counted, or somebody was told that it is missing."""
     return all_are_counted(trace, payments)
