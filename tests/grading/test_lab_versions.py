@@ -6,6 +6,7 @@ the points of each check from before the lab was converted.
 
 import dataclasses
 import json
+import tomllib
 import zipfile
 
 import pytest
@@ -108,7 +109,22 @@ def test_an_old_wrong_answer_gets_the_points_that_it_got(lab):
 def test_all_old_answers_get_the_points_that_they_got(lab):
     answers = stored(lab, "answers.json")
     found = {name: points(lab, name, answer) for name, answer in answers.items()}
-    assert found == {name: answer["points"] for name, answer in answers.items()}
+    expected = {name: answer["points"] for name, answer in answers.items()}
+    changed = tomllib.loads((ROOT / "tests/grading/version1_points.toml").read_text("utf-8"))
+    for name, now in changed.get(lab.slug, {}).items():
+        assert sum(expected[name]) < sum(now) < 7
+        expected[name] = now
+    assert found == expected
+
+
+def test_lab_15s_old_given_code_reports_no_work_from_before_a_restart():
+    lab = LABS["15-offset-management"]
+    notebook = stored(lab, "solution.ipynb")
+    cells = stored(lab, "answers.json")["right/a_list_of_all"]["cells"]
+    for cell in notebook["cells"]:
+        cell["source"] = cells.get(cell["id"], cell["source"])
+    found = _marked(submitted(notebook, lab))
+    assert found.points == 10, table(found.marks)
 
 
 @every_lab

@@ -1,1 +1,1 @@
-"""Version 1 of each lab: its names and steps, and an archive of its cells that never changes."""
+"""Version 1 of each lab: its names and steps, and an archive of its cells."""
