@@ -18,7 +18,7 @@ from dsviz.grading._search.mutations import Observed
 from dsviz.grading.run import bounded, played
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission
-from dsviz.sim.faults import Crash, Delay, Partition, PowerLoss, Reorder, Restart
+from dsviz.sim.faults import Crash, Delay, Partition, Pause, PowerLoss, Reorder, Restart
 
 LABS = guided_labs()
 every_lab = pytest.mark.parametrize("lab", LABS.values(), ids=list(LABS))
@@ -58,6 +58,15 @@ def test_an_ack_also_confirms_the_earlier_entries_that_were_not_resent():
     [answer] = [one for one in answers("right", lab.slug) if one.name == "keeps_earlier_writes"]
     [search] = [one for one in lab._searches if one.name == "epochs"]
     assert replayed(lab, answer.code(), search, (225130, 511576)).holds
+
+
+def test_an_attempt_counts_although_it_is_still_queued_when_the_run_ends():
+    lab = LABS["06-load-balancing"]
+    search = lab._searches[0]
+    run = search.cluster(executed(compiled(solution(lab).code())), 1, 100)
+    trace = run.branch(Pause("s1", 0.5, 2 * run.duration)).run(seed=1)
+    assert trace.select("queued", node="s1")
+    assert [verdict.sentence for one in search.properties if not (verdict := one(trace)).ok] == []
 
 
 def rare_answers():

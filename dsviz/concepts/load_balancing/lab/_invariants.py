@@ -114,11 +114,23 @@ def follows_the_steps(trace: Trace, step: int, spread: bool = False) -> Verdict:
     return Verdict("follows the rules", "ok", "Each request went to a server that could take it.")
 
 
+def _attempts(trace: Trace) -> dict[int, Message]:
+    """Return the balancer's attempts, by the event that caused each."""
+    messages = trace.select(SENT)
+    attempts = {row.cause: row.data for row in messages if row.data.kind == "work"}
+    recorded = {row.data.id for row in messages}
+    for row in trace.select("queued"):
+        if row.node in SERVERS and row.data not in recorded:
+            # The trace has only the id of a message that is still queued at the end. It got no
+            # response, so any unused number will do.
+            work = Message.of("work", "lb", row.node, row.data, None, {"number": -row.data})
+            attempts.setdefault(row.cause, work)
+    return attempts
+
+
 def _breaches(trace: Trace, step: int, spread: bool) -> Iterator[tuple[float, int, Breach]]:
     """Yield when, and in which event, the balancer breaks a rule."""
-    sent: dict[int, Message] = {  # by what caused it
-        row.cause: row.data for row in trace if row.what in SENT and row.data.kind == "work"
-    }
+    sent = _attempts(trace)
     replies: dict[int, list[str]] = {}  # by what caused them
     for row in trace:
         if row.what in SENT and (row.data.src, row.data.dst) == ("lb", "users"):
