@@ -18,7 +18,7 @@ from dsviz.web.pages import cells_of
 from dsviz.web.retired import retired_cells
 
 RELEASED = Path(__file__).parent / "released"
-RELEASES = ("9be3350", "d798838", "13901e9", "b866c33c")
+RELEASES = ("9be3350", "d798838", "13901e9", "b866c33c", "62c91224")
 ARCHIVES = {one: zipfile.Path(RELEASED / f"notebooks-{one}.zip") for one in RELEASES}
 PLAYERS = {one: json.loads((RELEASED / f"players-{one}.json").read_bytes()) for one in RELEASES}
 #: The notebooks that CI runs. Prefer rewritten ones, because no other test runs their old code.
@@ -32,6 +32,7 @@ QUICK = {
     "d798838": ("solutions/00-your-first-node",),
     "13901e9": ("course/07-eventual-consistency", "course/19-log-based-storage"),
     "b866c33c": ("course/capstone",),
+    "62c91224": ("course/your-path",),
 }
 #: References of 9be3350 had bugs that their grader missed. Today's finds them in these checks.
 BUGGY = {

@@ -12,13 +12,18 @@ from dsviz.commands.replay import recalled
 from dsviz.targets import targets
 
 RELEASED = ROOT / "tests" / "released"
+#: d798838 has only the addresses.
 RECORDED = {
     one: json.loads((RELEASED / f"lessons-{one}.json").read_text(encoding="utf-8"))
-    for one in ("5eb8cae", "d798838", "13901e9", "b866c33c")  # d798838 has only the addresses
+    for one in ("5eb8cae", "d798838", "13901e9", "b866c33c", "62c91224")
 }
 LESSONS = RECORDED["5eb8cae"]
 #: The lessons whose old code CI runs. Add a lesson when you rewrite it.
-QUICK = {"13901e9": ("04", "07", "11", "16", "17", "18", "19", "20"), "b866c33c": ("04",)}
+QUICK = {
+    "13901e9": ("04", "07", "11", "16", "17", "18", "19", "20"),
+    "b866c33c": ("04",),
+    "62c91224": ("10",),
+}
 HUNTS = json.loads((RELEASED / "hunts-version1.json").read_text(encoding="utf-8"))
 
 
@@ -75,11 +80,13 @@ def test_a_link_to_a_solved_challenge_still_wins(slug):
 
 
 @pytest.mark.parametrize(
-    ("release", "slug"), lessons_of("13901e9") + lessons_of("b866c33c", QUICK["b866c33c"])
+    ("release", "slug"),
+    lessons_of("13901e9") + lessons_of("b866c33c", "04") + lessons_of("62c91224", "08"),
 )
 def test_a_link_to_a_challenge_of_version_2_still_wins(release, slug):
     player = adversary(slug, link=RECORDED[release][slug]["link"])
-    if slug == "08-leader-follower-replication":  # it called a write lost that was only late
+    # Before 62c91224, this challenge called a write lost that was only late.
+    if slug == "08-leader-follower-replication" and release != "62c91224":
         assert player.faults
         assert player.verdicts[0].ok
     else:
