@@ -7,6 +7,8 @@ from what_ifs import (
     DIVES,
     LESSONS,
     accidents,
+    broken_promise,
+    broken_promises,
     described,
     expectations,
     failures,
@@ -16,6 +18,8 @@ from what_ifs import (
     survivals,
     sweep,
     texts_of,
+    visible,
+    withdrawals,
 )
 
 from dsviz._what_if.notes import notes_of
@@ -44,9 +48,13 @@ def assert_examples(slug):
         faults = faults_in(example.get("faults", ""))
         future = subject.what_if(faults, example.get("seed"), example.get("script", True))
         told = described(subject, future)
-        statuses = {verdict.check: verdict.status for verdict in future.verdicts}
+        statuses = {verdict.check: verdict.status for verdict in future._what_if.findings}
         assert statuses.items() >= example.get("verdicts", {}).items(), told
         assert not accidents(future), told
+        assert not list(broken_promise(slug, future._what_if)), told
+        assert [part for part in example.get("shows", ()) if part not in visible(future)] == [], (
+            told
+        )
         text = " ".join(texts_of(future))
         assert [part for part in example.get("says", ()) if part not in text] == [], told
         assert [part for part in example.get("never_says", ()) if part in text] == [], told
@@ -69,6 +77,25 @@ def test_the_whole_sweep(slug):
     assert_examples(slug)
     assert_no_accident(sweep(slug, rounds=1 if slug in DIVES else 3))
     assert_all_survive(survivals(slug, rounds=2 if slug in DIVES else 8))
+
+
+@every_lesson
+def test_a_late_crash_leaves_the_damage(slug):
+    assert list(withdrawals(slug, ["Crash+Restart"])) == []
+
+
+@everywhere
+def test_no_late_fault_takes_damage_back(slug):
+    assert "\n".join(withdrawals(slug, rounds=1)) == ""
+
+
+@everywhere
+def test_a_promised_repair_withstands_the_same_faults(slug):
+    assert "\n".join(broken_promises(slug, rounds=8)) == ""
+    for subject in subjects(slug).values():
+        for repair in notes_of(subject.scenario).repairs:
+            assert not re.search(r"\b(repair|prevent|fixe?)s? (this|it)\b", repair.text)
+            assert bool(repair.promise) == bool(repair.players), repair.text
 
 
 @every_lesson

@@ -42,6 +42,8 @@ WEEKLY = (
     "tests/test_tiers.py",
     "tests/test_types.py",
     "tests/test_untimed.py",
+    "tests/test_what_ifs.py::test_a_promised_repair_withstands_the_same_faults",
+    "tests/test_what_ifs.py::test_no_late_fault_takes_damage_back",
     "tests/test_what_ifs.py::test_the_whole_sweep",
     "tests/test_windows.py",
 )

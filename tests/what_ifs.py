@@ -17,7 +17,9 @@ from unittest.mock import MagicMock
 
 import nbformat
 from labtools import ROOT
+from what_if_rules import RULES, visible
 
+from dsviz._what_if.story import blame
 from dsviz.sim.faults import FAULTS, Restart, fault_from_dict
 from dsviz.trace import _exception_note
 from dsviz.web.needs import needs
@@ -29,6 +31,7 @@ LESSONS = [path.stem for path in sorted(ROOT.glob("course/[0-9][0-9]-*.ipynb"))]
 DIVES = [path.name for path in sorted(ROOT.glob("course/deep-dives/[A-Z]-*"))]
 ENTRIES = [entry["fault"] for entries in menus(1, 1).values() for entry in entries]
 KINDS = [*ENTRIES, "Crash+Restart", "PowerLoss+Restart", "seed"]
+PILED_UP = ["Crash, Crash", "Crash, Crash+Restart", "Partition, Crash+Restart"]
 LONG = 1000  # events, from which a player gets fewer what-ifs
 #: Ids that are also words or usual keys. Whether they stand for a node takes a reader to tell.
 WORDS = {"a", "b", "x", "in", "out", "count", "map", "post", "mail", "lock", "store", "sink", "job"}
@@ -77,17 +80,25 @@ class Subject:
         script = self.script if keep_script else ()
         return self.runs.of((*script, *faults), self.seed if seed is None else seed)
 
-    def draw(self, kind, random, nodes=()):
+    def draw(self, kind, random, nodes=(), at=None):
         """Return the faults and the seed of a random what-if, as the menus would offer it."""
         if kind == "seed":
             return (), self.seed + random.randrange(1, 1000)
+        if "," in kind:
+            drawn = [self.draw(one, random, nodes)[0] for one in kind.split(", ")]
+            return sum(drawn, ()), self.seed
         name, _, restart = kind.partition("+")
         columns, duration = self.original.columns, self.scenario.duration
         names = list(self.scenario.nodes)
         offered = menus(duration, columns["pace"])
         where, entry = next((w, e) for w in offered for e in offered[w] if e["fault"] == name)
         since, until = self.zoom or (0, min(duration, self.original.trace.records[-1][0]))
-        at = round(random.uniform(since, min(until, duration)), 0 if until > 50 else 1)
+        is_timed = at is not None
+        at = (
+            at
+            if is_timed
+            else round(random.uniform(since, min(until, duration)), 0 if until > 50 else 1)
+        )
         node = random.choice([one for one in names if one in (nodes or names)])
         stored = {"fault": name, "at": at}
         for field in entry["fields"]:
@@ -103,7 +114,9 @@ class Subject:
             down = [e for e in self.original.trace.select("crash") if e.node in (nodes or names)]
             crash = random.choice(down) if down else None
             stored["node"] = crash.node if crash else node
-            stored["at"] = round(random.uniform(crash.time, duration)) if crash else at
+            stored["at"] = (
+                round(random.uniform(crash.time, duration)) if crash and not is_timed else at
+            )
         else:
             key = {"PowerLoss": "targets", "Partition": "a"}.get(name, "node")
             stored[key] = node if key == "node" else [node]
@@ -144,11 +157,12 @@ def _subjects_in(notebook):
 
 def sweep(slug, rounds, kinds_per_round=None):
     """Yield (subject, kind, what-if). Each round tries every kind of fault, or so many of them."""
+    every = KINDS + PILED_UP
     for subject in subjects(slug).values():
         random = Random(f"{slug}/{subject.cell}")
         share = min(1, LONG / len(subject.original.trace))
-        kinds = [kind for _ in range(rounds) for kind in random.sample(KINDS, len(KINDS))]
-        count = rounds * (kinds_per_round or len(KINDS))
+        kinds = [kind for _ in range(rounds) for kind in random.sample(every, len(every))]
+        count = rounds * (kinds_per_round or len(every))
         for kind in kinds[: max(1, round(share * count))]:
             yield subject, kind, subject.what_if(*subject.draw(kind, random))
 
@@ -166,6 +180,75 @@ def survivals(slug, rounds, kinds_per_round=None):
                     yield claim, subject, subject.what_if(faults, seed, claim.get("script", True))
 
 
+def withdrawals(slug, kinds=tuple(KINDS[:-1]), rounds=0):
+    """Yield a report for each violation that a fault just before the end takes back.
+
+    The violations are those of the scripts, and of so many rounds of the sweep.
+    """
+    cases = [(subject, subject.original, kinds) for subject in subjects(slug).values()]
+    for subject, _, future in sweep(slug, rounds) if rounds else ():
+        if future._answer and _damage(future._what_if) - _damage(subject.original._what_if):
+            cases.append((subject, future, ("Crash", "PowerLoss+Restart")))
+    for subject, future, some in cases:
+        run, random = future._what_if, Random(f"{slug}/{subject.cell}")
+        pairs = [(kind, node) for kind in some for node in subject.scenario.nodes]
+        if len(run.trace) > LONG:  # each node crashes, and any other kind of fault hits one of them
+            chosen = {kind: random.choice(list(subject.scenario.nodes)) for kind in some}
+            pairs = [(k, node) for k, node in pairs if k.startswith("Crash") or chosen[k] == node]
+        for kind, node in pairs if _damage(run) else ():
+            late = subject.draw(kind, random, [node], run.trace.duration - 1)[0]
+            after = run.with_faults((*run.faults, *late))
+            for check in _damage(run) - _damage(after):
+                if not _returns(slug, subject.cell, check, kind, node):
+                    yield f"{subject.cell} “{check}” is withdrawn: {after.added}"
+
+
+def _damage(run):
+    return {one.check for one in run.findings if one.status == "violated"} - {*run.notes.progress}
+
+
+def _returns(slug, cell, check, kind, node):
+    """Return whether the lesson's tests list this as a case in which the data really returns."""
+    return any(
+        one["reason"]
+        and cell in one["cells"]
+        and check == one["check"]
+        and kind in one["faults"]
+        and node in one["nodes"]
+        for one in expectations(slug).get("returns", ())
+    )
+
+
+def broken_promises(slug, rounds):
+    """Yield a report for each what-if whose promised repair fails with the same faults."""
+    for subject in subjects(slug).values():
+        random = Random(f"{slug}/{subject.cell}")
+        for repair in subject.original._what_if.notes.repairs:
+            if subject.scenario.name not in repair.players:
+                continue
+            kinds = [kind for kind in KINDS if kind.partition("+")[0] in repair.withstands]
+            for added in [(), *(subject.draw(kind, random)[0] for kind in kinds * rounds)]:
+                for faults in {added, (*subject.script, *added)}:
+                    yield from broken_promise(slug, subject.original._what_if.with_faults(faults))
+
+
+def broken_promise(slug, run):
+    """Replay a what-if's faults on each repaired design that its player would recommend."""
+    for repair in run.notes.repairs:
+        cell = repair.players.get(run.scenario.name)
+        for number, verdict in enumerate(run.findings if cell else ()):
+            if verdict.status != "violated" or verdict.check not in repair.checks:
+                continue
+            repaired = subjects(slug)[cell].original._what_if
+            assert set(repaired.scenario.nodes) == set(run.scenario.nodes), cell
+            statuses = {one.check: one.status for one in repaired.with_faults(run.faults).unexcused}
+            if (
+                statuses[verdict.check] == "violated"
+                and repair.promise in blame(run, number, run.trace.duration)[1]
+            ):
+                yield f"{cell} also violates “{verdict.check}”: {run.faults}"
+
+
 def failures(claim, future):
     """Return the verdicts that contradict a claim of `survivals`."""
     verdicts = [v for v in future.verdicts if v.check in claim.get("checks", [v.check])]
@@ -181,7 +264,7 @@ def texts_of(future):
     """Return everything that the player says about a run."""
     texts = [lamp["sentence"] for lamp in future.lamps]
     if answer := future._answer:
-        texts += [answer.impact, answer.outage, answer.limit]
+        texts += [visible(future), *answer.details]
         texts += [stop["text"] for stop in future._story]
     return [text for text in texts if text]
 
@@ -191,8 +274,10 @@ def accidents(future):
     run, found = future._what_if, []
     if not run.notes.settle_ms:
         found.append("the scenario has no Cast, or its lesson no settle_ms")
-    if future._answer and not future._answer.impact:
-        found.append("nothing says what the users experienced")
+    if future._answer:
+        found += [problem for rule in RULES for problem in rule(future)]
+        if "no requests to compare" in visible(future) and not run.is_outside_the_model:
+            found.append("nothing says what the users experienced")
     if run.is_outside_the_model:
         texts_of(future)
         return found
@@ -216,8 +301,10 @@ def described(subject, future, story=True):
     run = future._what_if
     lines = [f"{subject.cell}, seed {run.seed}: {', '.join(map(repr, run.added)) or 'no fault'}"]
     if answer := future._answer:
-        lines.append(f"  {answer.impact} {answer.outage} {answer.limit}".rstrip())
-    lines += [f"  [{one['status']}] {one['check']}: {one['sentence']}" for one in future.lamps]
+        lines += [f"  {visible(future)}", *(f"    - {text}" for text in answer.details)]
+    lines += [
+        f"  [{one.status}] {one.check}: {'' if answer else one.sentence}" for one in run.findings
+    ]
     for stop in future._story if answer and story else ():
         lines.append(f"  {stop['at']:9,.0f}  {stop['name']}. {stop['text']}")
     return "\n".join(lines)
@@ -226,13 +313,15 @@ def described(subject, future, story=True):
 def _groups(subject, kind, future):
     """Yield the groups of a what-if: its accidents, its changed verdicts, or how its users fare."""
     yield from (("ACCIDENT", re.sub(r"\d+", "N", text)[:50], "") for text in accidents(future))
-    before = subject.original.verdicts
-    changed = [v for v, was in zip(future.verdicts, before, strict=True) if v.status != was.status]
+    before = subject.original._what_if.findings
+    changed = [
+        v for v, was in zip(future._what_if.findings, before, strict=True) if v.status != was.status
+    ]
     for status in ("violated", "undecided"):
         if checks := [verdict.check for verdict in changed if verdict.status == status]:
             yield status, ", ".join(checks), kind
     answer = future._answer
-    if answer and not changed and any(change.is_stuck for change in answer.changes):
+    if answer and not changed and any(change.is_stall for change in answer.changes):
         yield "stuck", "", kind
 
 
@@ -265,11 +354,12 @@ def _main():
     parser.add_argument("--group", help="print every what-if of the groups that match this pattern")
     parser.add_argument("--story", action="store_true", help="print the groups' stories too")
     parser.add_argument("--trace", action="store_true", help="print the what-if's events too")
+    parser.add_argument("--no-script", action="store_true", help="remove the scripted faults")
     given = parser.parse_args()
     if not given.cell:
         return _report(given.slug, given.rounds, given.group, given.story)
     subject = subjects(given.slug)[given.cell]
-    future = subject.what_if(faults_in(given.faults), given.seed)
+    future = subject.what_if(faults_in(given.faults), given.seed, not given.no_script)
     print(described(subject, future), future.trace.transcript() if given.trace else "", sep="\n")
 
 

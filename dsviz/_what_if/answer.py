@@ -1,114 +1,182 @@
-"""The line under a what-if's picture: what the users experienced, and what keeps it that way."""
+"""The line under a what-if's picture: the worst thing that happened, and the rest as details."""
 
 from __future__ import annotations
 
-import math
-from dataclasses import dataclass
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 
 from dsviz._what_if import impact, work
-from dsviz._what_if.impact import Change
+from dsviz._what_if.impact import Change, Mark, Rank
+from dsviz._what_if.limits import is_permanent_cut
+from dsviz._what_if.notes import Limit
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.words import sentence
 from dsviz.check._outages import still_down, unhealed
-from dsviz.draw.text import joined
-from dsviz.sim._settling import latest_fault
-from dsviz.sim.faults import Fault, Restart
-from dsviz.trace import Trace, _exceptions
+from dsviz.trace import Trace
 
-_MOST_CHANGES = 2
+MOST_WORDS = 40
+_BUTTON_WORDS = 4  # Show me, Explain, Details
+_RESTART_WORDS = 4  # Restart at 530 ms
 
 
 @dataclass(frozen=True)
 class Answer:
-    """`changes` are summed up in `impact`. The two remarks are empty unless they matter."""
+    """What a player says about a what-if. Only `shown` and `down` are in view at first."""
 
-    impact: str
-    changes: list[Change]
-    outage: str  # what is still broken
-    limit: str  # what the model leaves out
-    restarts: list[Restart]
-
-    @property
-    def is_worse(self) -> bool:
-        """Whether the users are worse off."""
-        return any(change.is_worse for change in self.changes)
+    changes: list[Change]  # the worst first
+    shown: list[Change]
+    down: str
+    details: list[str]
+    limit: Limit | None  # the one that explains the result
+    restartable: list[str]
+    restart_label: str
 
 
 def answer_of(run: WhatIf) -> Answer:
     """Compare a what-if with the original run."""
-    changes, unchanged = _changes(run)
-    pairs = list(zip(run.verdicts, run.original.verdicts, strict=True))
-    failing = [now for now, was in pairs if now.status not in ("ok", was.status)]
-    fixed = [
-        f"“{now.title}”" for now, was in pairs if (now.status, was.status) == ("ok", "violated")
-    ]
-    told = [change.text for change in changes[:_MOST_CHANGES]] or [unchanged]
-
-    late = [v for v in failing if v.status == "undecided" or v.check in run.notes.progress]
-    is_stuck = bool(late) or any(change.is_stuck for change in changes)
-    if fixed and not is_stuck and not run.is_outside_the_model:
-        told.append(f"The design is the same, but this run avoids violating {joined(fixed)}.")
-    crashed = len(_exceptions(run.trace)) > len(_exceptions(run.baseline))
-    is_worse = bool(failing) or crashed or any(change.is_worse for change in changes)
-    down = still_down(run.trace) if is_stuck else []
-    own = [node for node in down if _stopped_at(run.trace, node) != _stopped_at(run.baseline, node)]
-    lasting = [one for one in unhealed(run.trace) if one in run.added and run.effects(one)]
-    limits = [
-        note.text
-        for note, _ in run.limits
-        if (is_worse and "*" in note.checks)
-        or any(verdict.check in note.checks for verdict in failing)
-        or (is_stuck and note.explains_stalls and (not own or {*own} & {*note.nodes}))
-    ]
-    if own or lasting or limits:  # then a node that the script has stopped is not the problem
-        down = own
-    elif not late:
-        down = [node for node in down if _missed(run.trace, node) > _missed(run.baseline, node)]
-    outage = _outage(run, down, lasting) if is_stuck else ""
-    if is_stuck and not any(verdict.check in run.notes.progress for verdict in failing):
-        outage = f"{outage} {run.waited}".strip()
-    restarts = [Restart(node, at=_restart_time(run)) for node in down]
-    return Answer(" ".join(filter(None, told)), changes, outage, "".join(limits[:1]), restarts)
+    changes = sorted([*_of_checks(run), *_of_users(run)], key=lambda change: change.rank)
+    limit = _explaining_limit(run, changes)
+    down = sorted(still_down(run.trace))
+    restartable = _restartable(run, changes)
+    is_down = f"{run.words.nodes(down)} {'are' if down[1:] else 'is'} still down" if down else ""
+    which = run.words.nodes(restartable) if restartable and restartable != down else ""
+    room = MOST_WORDS - _BUTTON_WORDS - _RESTART_WORDS * bool(restartable)
+    shown = _in_view(run, changes, limit, room - len(f"{is_down} {which}".split()))
+    details = [*_details(run, changes, shown), *([limit.text] if limit else [])]
+    label = f"Restart {which}".strip()
+    return Answer(changes, shown, is_down and sentence(is_down), details, limit, restartable, label)
 
 
-def _changes(run: WhatIf) -> tuple[list[Change], str]:
-    """Return the changes, and the sentence that stands for them if there are none."""
+def _of_checks(run: WhatIf) -> Iterator[Change]:
+    """Yield what the checks have found, each in the first sentence of its verdict."""
+    for number, (now, was) in enumerate(zip(run.findings, run.original.findings, strict=True)):
+        text = re.split(r"(?<=\.) ", run.words.prose(now.sentence))[0]
+        is_late = now.check in run.notes.progress
+        if now.status == was.status == "violated":
+            rank, mark = Rank.NO_PROGRESS if is_late else Rank.SCRIPTED_DAMAGE, Mark.STILL_FAILS
+        elif now.status == "violated":
+            rank, mark = Rank.NO_PROGRESS if is_late else Rank.DAMAGE, Mark.FAILS
+        elif number in run.excuses:
+            rank, mark = Rank.NO_PROGRESS if is_late else Rank.EXCUSED_DAMAGE, Mark.MODEL
+        elif now.status == "undecided" != was.status:
+            rank, mark = Rank.UNDECIDED, None
+        elif (now.status, was.status) == ("ok", "violated"):
+            text = f"The design is the same, but this run avoids violating “{now.title}”."
+            rank, mark = Rank.AVOIDED, None
+        else:
+            continue
+        yield Change(text, run.trace.duration, rank, check=number, mark=mark)
+
+
+def _of_users(run: WhatIf) -> list[Change]:
+    """Return how the requests and the work fared, or else that they fared the same."""
     changes, unchanged = [], ""
     if run.trace.history() or run.baseline.history():
         changes = impact.request_changes(run)
-        unchanged = "" if changes else impact.unchanged(run)
+        unchanged = "" if any(one.rank < Rank.SAME for one in changes) else impact.unchanged(run)
     if run.notes.work:
-        try:
-            done = work.work_changes(run, run.notes.work)
-            changes = [*done[:1], *changes[:1], *done[1:], *changes[1:]]
+        with run.tolerating_corruption():
+            changes += work.work_changes(run, run.notes.work)
             unchanged = unchanged or work.unchanged(run, run.notes.work)
-        except Exception:
-            if not run.is_outside_the_model:
-                raise
     elif not changes and not unchanged:
         changes = impact.leader_changes(run)
-    return changes, unchanged
+    unchanged = unchanged or "This run has no requests to compare."
+    if all(change.rank is Rank.NOISE for change in changes):
+        changes.append(Change(unchanged, run.trace.duration, Rank.SAME))
+    return changes
 
 
-def _stopped_at(trace: Trace, node: str) -> float | None:
-    return trace.select("crash", node=node)[-1].time if node in still_down(trace) else None
+def _explaining_limit(run: WhatIf, changes: list[Change]) -> Limit | None:
+    """Return a limit only if the result is better without the faults that meet it."""
+    failed = [change.check for change in changes if change.check is not None]
+    if excused := [run.excuses[number] for number in failed if number in run.excuses]:
+        return excused[0]
+    for limit in run.limits:
+        if "*" in limit.checks and changes[0].rank < Rank.BETTER:
+            return limit
+        if not limit.excuses and any(run.is_due_to([limit], number) for number in failed):
+            return limit
+        if _explains_stall(run, limit, changes):
+            return limit
+    return None
 
 
-def _missed(trace: Trace, node: str) -> int:
-    """Count the messages that were sent to a node in vain."""
-    return len(trace.select("drop", node=node))
+def _explains_stall(run: WhatIf, limit: Limit, changes: list[Change]) -> bool:
+    own = [number for number, one in enumerate(run.findings) if one.check in limit.checks]
+    stalls = [
+        one for one in changes if one.is_stall and (limit.explains_stalls or one.check in own)
+    ]
+    cuts = [one for one in run.added if is_permanent_cut(one, run.trace) and run.effects(one)]
+    # A real system waits for those too, unless the limit is about them.
+    blocks = {*_own_down(run)} - {*limit.nodes} or {*cuts} - {*run.limits[limit]}
+    if not stalls or blocks:
+        return False
+    other = run.without_limits([limit])
+    checks = [change.check for change in stalls if change.check is not None]
+    return work.gets_further(run, other, run.trace) or any(run.check(n, other).ok for n in checks)
 
 
-def _outage(run: WhatIf, down: list[str], lasting: list[Fault]) -> str:
-    """Return a sentence on what is still broken at the end."""
-    words = run.words
-    told = [f"{words.nodes(down)} {'are' if len(down) > 1 else 'is'} still down"] if down else []
-    told += [f"{words.fault_noun(fault)} has not ended" for fault in lasting[:1]]
-    return sentence(", and ".join(told)) if told else ""
+def _own_down(run: WhatIf) -> list[str]:
+    """Return the nodes that are down at the end because of the reader, and not of the script."""
+
+    def stops(trace: Trace) -> set[tuple[str, float]]:
+        return {(node, trace.select("crash", node=node)[-1].time) for node in still_down(trace)}
+
+    return sorted(node for node, _ in stops(run.trace) - stops(run.baseline))
 
 
-def _restart_time(run: WhatIf) -> int:
-    """Return the end of the run, or an earlier time if the run cannot go on after it."""
-    if run.notes.settle_ms:
-        return math.floor(min(run.trace.duration, latest_fault(run.scripted, run.notes.settle_ms)))
-    return math.ceil((2 * run.trace.select("crash")[-1].time + run.trace.duration) / 3)
+def _restartable(run: WhatIf, changes: list[Change]) -> list[str]:
+    """Return the nodes whose restart is worth trying."""
+    if any(change.is_stall for change in changes):
+        return _own_down(run) or sorted(still_down(run.trace))
+    return _own_down(run) if changes[0].rank < Rank.UNDECIDED else []
+
+
+def _in_view(run: WhatIf, changes: list[Change], limit: Limit | None, room: int) -> list[Change]:
+    """Return the worst change. If the script has it too, add the worst one that is new."""
+    lead = replace(changes[0], mark=_mark(run, changes[0], limit))
+    own = next(change for change in changes if change.mark is not Mark.STILL_FAILS)
+    own = replace(own, mark=_mark(run, own, limit))
+    # What follows a colon only explains.
+    options = [[lead], [replace(lead, text=re.sub(r": .*", ".", lead.text))]]
+    if lead.mark is Mark.STILL_FAILS and lead.check is not None and own.rank < Rank.SAME:
+        title = run.findings[lead.check].title
+        brief = replace(lead, text=f"The check “{title}” still fails.", mark=None)
+        options = [[lead, own], [brief, own], *options]
+    for option in options:
+        if sum(len(f"{one.text} {one.mark or ''}".split()) for one in option) <= room:
+            return option
+    words = lead.text.split()[: room - len((lead.mark or "").split())]
+    return [replace(lead, text=" ".join(words).rstrip(",:") + "…")]
+
+
+def _mark(run: WhatIf, change: Change, limit: Limit | None) -> Mark | None:
+    statuses = {verdict.status for verdict in run.findings}
+    if change.mark:
+        return change.mark
+    if limit and limit.excuses and (change.is_stall or run.is_outside_the_model):
+        return Mark.MODEL
+    if "violated" in statuses or not run.verdicts:
+        return None
+    return Mark.TOO_EARLY if "undecided" in statuses else Mark.PASSES
+
+
+def _details(run: WhatIf, changes: list[Change], shown: list[Change]) -> Iterator[str]:
+    in_view = [change.text for change in shown]
+    for change in changes:
+        if change.text not in in_view and (change.check is None or change.rank is Rank.AVOIDED):
+            yield change.text
+    for number, (now, was) in enumerate(zip(run.findings, run.original.findings, strict=True)):
+        state = {"ok": "passed", "violated": "failed"}.get(now.status, "has no verdict yet")
+        if number in run.excuses:
+            state = "failed only because of a limit of our model"
+        elif now.status == was.status == "violated":
+            state = "failed, as in the original run"
+        yield f"The check “{now.title}” {state}. {run.words.prose(now.sentence)}"
+    if any(change.is_stall for change in changes):
+        for fault in unhealed(run.trace):
+            if fault in run.added and run.effects(fault):
+                yield sentence(f"{run.words.fault_noun(fault)} has not ended")
+        if run.waited and not any(one.check in run.notes.progress for one in run.findings):
+            yield run.waited

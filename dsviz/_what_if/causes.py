@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any
 
+from dsviz._what_if.effects import kinds_in
+from dsviz._what_if.notes import Repair
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.words import ms, sentence
 from dsviz.draw.text import joined
-from dsviz.sim.faults import Fault, Restart
-from dsviz.trace import Trace
+from dsviz.sim.faults import FAULTS, Fault, Restart
 
 _BUDGET = 40_000  # events of all further runs, which take about half a second in a browser
 _SEEDS = 6
@@ -24,15 +23,17 @@ class Causes:
     faults: list[Fault] = field(default_factory=list)
     #: Sentences about the added faults that are not causes.
     acquittals: list[str] = field(default_factory=list)
+    each_suffices: bool = False  # then it disappears only without all of them
 
 
-def causes_of(run: WhatIf, check: Callable[[Trace], Any], until: float) -> Causes:
+def causes_of(run: WhatIf, number: int, until: float) -> Causes:
     """Test the added faults, and as many scripted ones as the budget allows.
 
     The damage is done by `until` ms.
     """
     found, runs_left = Causes(), _BUDGET // max(1, len(run.trace))
     scripted = sorted(set(run.faults) - set(run.added), key=lambda f: (-f.at, repr(f)))
+    suspects: list[Fault] = []
     for fault in [*run.added, *scripted]:
         is_added = fault in run.added
         # Without a restart, there is often nobody left to show the damage of the crash.
@@ -44,35 +45,36 @@ def causes_of(run: WhatIf, check: Callable[[Trace], Any], until: float) -> Cause
             break
         runs_left -= 1
         noun = run.words.fault_noun(fault)
-        if _fails(run, check, run.without(fault)):
+        if run.violates(number, run.without(fault)):
+            suspects += [fault] * is_added
             found.acquittals += [f"The check also fails without {noun}."] * is_added
             continue
         failing = 0
         if is_added and runs_left >= _SEEDS:
-            failing = _failing_seeds(run, check, fault)
+            failing = _failing_seeds(run, number, fault)
             runs_left -= _SEEDS
         if failing >= _CHANCE:
             seeds = f"{failing} of {_SEEDS} other seeds"
             found.acquittals.append(f"Without {noun}, the check still fails with {seeds}.")
         else:
             found.faults.append(fault)
+    if not {*found.faults} & {*run.added} and len(enough := _sufficient(run, number, suspects)) > 1:
+        return Causes(enough, each_suffices=True)
     found.faults.sort(key=lambda fault: fault.at)
     return found
 
 
-def _fails(run: WhatIf, check: Callable[[Trace], Any], trace: Trace) -> bool:
-    try:
-        return bool(check(trace).status == "violated")
-    except Exception:
-        if not run.is_outside_the_model:
-            raise
-        return True  # nothing shows that the violation has disappeared
+def _sufficient(run: WhatIf, number: int, suspects: list[Fault]) -> list[Fault]:
+    """Return the faults that each cause the violation alone, so that none of them is necessary."""
+    if len(suspects) < 2 or run.violates(number, run.without(*suspects)):
+        return []
+    return [one for one in suspects if run.violates(number, run.without(*{*suspects} - {one}))]
 
 
-def _failing_seeds(run: WhatIf, check: Callable[[Trace], Any], fault: Fault) -> int:
+def _failing_seeds(run: WhatIf, number: int, fault: Fault) -> int:
     rest = [other for other in run.faults if other != fault]
-    seeds = range(run.seed + 1, run.seed + 1 + _SEEDS)
-    return sum(_fails(run, check, run.scenario.run(seed, rest)) for seed in seeds)
+    traces = (run.scenario.run(run.seed + 1 + n, rest) for n in range(_SEEDS))
+    return sum(run.check(number, trace).status == "violated" for trace in traces)
 
 
 def in_words(run: WhatIf, causes: Causes) -> str:
@@ -83,7 +85,9 @@ def in_words(run: WhatIf, causes: Causes) -> str:
         for fault in causes.faults
     ]
     told = causes.acquittals[:1]
-    if len(names) == 1:
+    if causes.each_suffices:
+        told.insert(0, sentence(f"{joined(names)} are each enough to cause it"))
+    elif len(names) == 1:
         told.insert(0, sentence(f"the cause is {names[0]}: without it, the check is not violated"))
     elif names:
         listed = joined(names) if len(names) <= 3 else f"{len(names)} of this run's faults"
@@ -98,6 +102,17 @@ def repair_of(run: WhatIf, check: str, causes: Causes) -> str:
     """Return where the course repairs a failure, if the lesson says so."""
     for note in run.notes.repairs:
         is_specific = note.faults or note.nodes or note.messages
-        if check in note.checks and (not is_specific or run.covered_by(note, causes.faults)):
-            return note.text
+        covered = (note.covers(one, kinds_in(run.effects(one))) for one in causes.faults)
+        if check in note.checks and (not is_specific or any(covered)):
+            return note.promise if _is_proven(run, note) else note.text
     return ""
+
+
+def _is_proven(run: WhatIf, repair: Repair) -> bool:
+    """Return whether the sweep replays what-ifs like this one on the repaired design."""
+    faults = [one for one in run.added if not isinstance(one, Restart)] or run.added
+    kinds = tuple(FAULTS[name] for name in repair.withstands)
+    # A power loss of several nodes is several faults.
+    count = sum(1 if one.hits_links else len(one.nodes) for one in faults)
+    is_covered = count <= 1 and all(isinstance(one, kinds) for one in faults)
+    return is_covered and run.scenario.name in repair.players

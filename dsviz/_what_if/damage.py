@@ -2,33 +2,46 @@
 
 from __future__ import annotations
 
-from typing import Any
+from collections import Counter
 
 from dsviz._what_if.effects import MESSAGES, receivers
-from dsviz._what_if.subject import Moment, Subject
+from dsviz._what_if.subject import HEARTBEATS, Moment, Subject
 from dsviz._what_if.words import ms, sentence
-from dsviz.draw.text import counted
+from dsviz.draw.text import counted, joined
+from dsviz.sim.faults import (
+    ClockDrift,
+    ClockSkew,
+    Corrupt,
+    Crash,
+    Delay,
+    DiskStall,
+    Duplicate,
+    Fault,
+    Pause,
+    PowerLoss,
+    Reorder,
+    Slow,
+)
 from dsviz.trace import Event, Message
 
-_STOPS_A_NODE = ("Crash", "PowerLoss", "Pause")
 _DROPPED = {"cut": "the link is cut", "lost": "the network drops it"}
 
 
-def hit_by(subject: Subject, fault: Any, until: float) -> Event | None:
+def hit_by(subject: Subject, fault: Fault, until: float) -> Event | None:
     """Return the first of the most relevant messages that a fault hit by `until` ms."""
     hits = [e for e in subject.run.effects(fault) if isinstance(e.data, Message)]
     hits = [event for event in hits if event.time <= until] or hits
-    if type(fault).__name__ == "Reorder":  # it holds up each message by a different time
+    if isinstance(fault, Reorder):  # it holds up each message by a different time
         hits.sort(key=lambda event: event.sent_at - event.time)
     return max(hits, key=subject.relevance, default=None)
 
 
-def damage(subject: Subject, fault: Any, until: float) -> list[Moment]:
+def damage(subject: Subject, fault: Fault, until: float) -> list[Moment]:
     """Return the stops that show what a fault did."""
-    run, kind = subject.run, type(fault).__name__
+    run = subject.run
     effects, hit = run.effects(fault), hit_by(subject, fault, until)
     found = [moment for event in effects[:3] if (moment := _of_disk(subject, event))][:1]
-    if kind in _STOPS_A_NODE and effects:
+    if isinstance(fault, Crash | PowerLoss | Pause) and effects:
         relevance = subject.relevance(hit) if hit else 0
         missing = _interrupted(subject, fault)
         if not missing and relevance < 2:
@@ -38,9 +51,9 @@ def damage(subject: Subject, fault: Any, until: float) -> list[Moment]:
         if missing:
             found.append(missing)
             hit = hit if relevance else None
-    if hit and kind not in ("Slow", "ClockSkew", "ClockDrift"):
+    if hit and not isinstance(fault, Slow | ClockSkew | ClockDrift):
         found.append(_of_message(subject, fault, hit))
-    elif kind in ("Slow", "ClockSkew", "ClockDrift", "DiskStall") and effects:
+    elif isinstance(fault, Slow | ClockSkew | ClockDrift | DiskStall) and effects:
         found += _first_difference(subject, fault)
     return found
 
@@ -58,7 +71,7 @@ def _of_disk(subject: Subject, event: Event) -> Moment | None:
     return Moment(event.time, "Effect", sentence(text), (event.node,))
 
 
-def _interrupted(subject: Subject, fault: Any) -> Moment | None:
+def _interrupted(subject: Subject, fault: Fault) -> Moment | None:
     """Tell of a request that a node was working on when it stopped."""
     words = subject.run.words
     for op, request in subject.requests:
@@ -77,7 +90,7 @@ def _interrupted(subject: Subject, fault: Any) -> Moment | None:
     return None
 
 
-def _unsent(subject: Subject, fault: Any) -> Moment | None:
+def _unsent(subject: Subject, fault: Fault) -> Moment | None:
     """Tell of the next message that a node would have sent if it had not stopped."""
     run, words = subject.run, subject.run.words
     starts = [e.time for e in run.trace.select(("start", "resume")) if e.node in fault.nodes]
@@ -85,10 +98,14 @@ def _unsent(subject: Subject, fault: Any) -> Moment | None:
     usual = [
         event
         for event in run.without(fault).select(MESSAGES, since=fault.at)
-        if event.peer in fault.nodes and event.node != event.peer and fault.at < event.sent_at
+        if event.peer in fault.nodes and event.node != event.peer and fault.at <= event.sent_at
     ]
+    # What the node did at the very time of the fault may or may not have come first.
+    just = [e for e in run.trace.select(MESSAGES, since=fault.at) if e.sent_at == fault.at]
+    if any(event.peer in fault.nodes for event in just):
+        usual = [event for event in usual if event.sent_at > fault.at]
     unsent = [event for event in usual if event.sent_at < back]
-    state = "paused" if type(fault).__name__ == "Pause" else "down"
+    state = "paused" if isinstance(fault, Pause) else "down"
     reason = f"if it were not {state}"
     if not unsent and state == "down":  # it is back in time, but has forgotten what it was doing
         sent = {(e.peer, e.node, e.data.kind) for e in run.trace.select(MESSAGES, since=fault.at)}
@@ -96,36 +113,33 @@ def _unsent(subject: Subject, fault: Any) -> Moment | None:
         reason = "if it had not been interrupted"
     if not unsent:
         return None
-    first = min(unsent, key=lambda e: (_is_routine(e.data), e.sent_at))
+    first = min(unsent, key=lambda e: (e.data.kind in HEARTBEATS, e.sent_at))
     message = f"{words.message(first.data)} to {words.nodes(receivers(first, unsent))}"
     text = f"{words.node(first.peer)} would now send {message}, {reason}"
     return Moment(first.sent_at, "Effect", sentence(text), (first.peer, first.node))
 
 
-def _is_routine(message: Message) -> bool:
-    return message.kind in ("heartbeat", "beat", "heard", "alive")
-
-
-def _of_message(subject: Subject, fault: Any, hit: Event) -> Moment:
-    run, words, kind = subject.run, subject.run.words, type(fault).__name__
+def _of_message(subject: Subject, fault: Fault, hit: Event) -> Moment:
+    run, words = subject.run, subject.run.words
     sender, receiver = words.node(hit.peer), words.node(hit.node)
     message, at = f"{words.message(hit.data)} from {sender}", hit.time
-    if hit.what == "drop" and kind in ("Delay", "Reorder"):
+    if hit.what == "drop" and isinstance(fault, Delay | Reorder):
         reason = _DROPPED.get(hit.reason or "", f"{receiver} is down")
         text = f"{message} is held up, and never reaches {receiver}, because {reason}"
     elif hit.what == "drop":
         reason = _DROPPED.get(hit.reason or "", f"{receiver} is down")
         text = f"{message} does not reach {receiver}, because {reason}"
-        more = sum(event.what == "drop" for event in run.effects(fault)) - 1
-        if more and fault.hits_links:
-            text += f". This fault drops {counted(more, 'other message')} too"
-    elif kind == "Duplicate":
+        drops = [e for e in run.effects(fault) if e.what == "drop" and subject.relevance(e)]
+        if kinds := Counter(event.data.kind for event in drops if event != hit):
+            most = joined([f"{count:,} “{kind}”" for kind, count in kinds.most_common(2)])
+            text += f". This fault also drops {most} message{'s' * (kinds.total() > 1)}"
+    elif isinstance(fault, Duplicate):
         text = f"{message} reaches {receiver} a second time"
-    elif kind == "Corrupt":
+    elif isinstance(fault, Corrupt):
         change = next(e.data for e in run.trace.select("corrupt") if e.info == hit.data.id)
         change = change if len(change) <= 60 else f"its field “{change.partition(':')[0]}”"
         text = f"{receiver} receives a corrupted “{hit.data.kind}” from {sender} ({change})"
-    elif kind == "Pause":
+    elif isinstance(fault, Pause):
         queued = run.trace.select("queued", node=hit.node, since=fault.at)
         at = next(event.time for event in queued if event.data == hit.data.id)
         text = f"{message} has to wait until {ms(hit.time)}, because {receiver} is paused"
@@ -139,7 +153,7 @@ def _of_message(subject: Subject, fault: Any, hit: Event) -> Moment:
     return Moment(at, "Effect", sentence(text), (hit.peer, hit.node), [hit.data.kind])
 
 
-def _first_difference(subject: Subject, fault: Any) -> list[Moment]:
+def _first_difference(subject: Subject, fault: Fault) -> list[Moment]:
     """Tell of the first message that a slow node or one with a wrong clock sends differently."""
     run, words = subject.run, subject.run.words
     now, before = (

@@ -3,18 +3,33 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Iterator
-from typing import Any
+from collections.abc import Iterable, Iterator
+from functools import singledispatch
 
+from dsviz.sim.faults import (
+    Corrupt,
+    Crash,
+    Cut,
+    Delay,
+    DiskFailure,
+    DiskStall,
+    Duplicate,
+    Fault,
+    Loss,
+    Partition,
+    Pause,
+    PowerLoss,
+    Reorder,
+    Restart,
+)
 from dsviz.trace import Event, Message, Trace
 
 MESSAGES = ("deliver", "drop", "flight")
 
 
-def effects_of(trace: Trace, fault: Any) -> list[Event]:
+def effects_of(trace: Trace, fault: Fault) -> list[Event]:
     """Return the events in which a fault shows, in order. It has none if it changed nothing."""
-    find = _FINDERS.get(type(fault).__name__) or _activity
-    return sorted(find(trace, fault), key=lambda event: event.time)
+    return sorted(_find(fault, trace), key=lambda event: event.time)
 
 
 def kinds_in(events: list[Event]) -> set[str]:
@@ -28,15 +43,26 @@ def receivers(first: Event, others: Iterable[Event]) -> list[str | None]:
     return [one.node for one in others if (one.cause, one.data.kind, one.data.body) == same]
 
 
-def _end(fault: Any) -> float:
+@singledispatch
+def _find(fault: Fault, trace: Trace) -> Iterable[Event]:
+    """A slow node or a wrong clock can affect anything that the node handles."""
+    handled = trace.select(("deliver", "timer"), since=fault.at, until=_end(fault))
+    return [event for event in handled if event.node in fault.nodes]
+
+
+def _end(fault: Fault) -> float:
     return math.inf if fault.ends is None else float(fault.ends)
 
 
-def _on_link(trace: Trace, fault: Any) -> Iterator[Event]:
+@_find.register(Delay)
+@_find.register(Reorder)
+def _on_link(
+    fault: Partition | Cut | Loss | Delay | Reorder | Duplicate | Corrupt, trace: Trace
+) -> Iterator[Event]:
     """Yield the messages that were on the fault's links while it lasted."""
-    cuts = type(fault).__name__ in ("Partition", "Cut")  # these also catch a message in flight
+    cuts = isinstance(fault, Partition | Cut)  # these also catch a message in flight
     for event in trace.select(MESSAGES, since=fault.at):
-        if hasattr(fault, "a"):
+        if isinstance(fault, Partition):
             outside = [node for node in (event.node, event.peer) if node not in fault.a]
             matches = len(outside) == 1 and (not fault.b or outside[0] in fault.b)
         else:
@@ -45,16 +71,18 @@ def _on_link(trace: Trace, fault: Any) -> Iterator[Event]:
             yield event
 
 
-def _dropped(trace: Trace, fault: Any) -> Iterator[Event]:
-    reason = "lost" if type(fault).__name__ == "Loss" else "cut"
-    return (event for event in _on_link(trace, fault) if event.reason == reason)
+@_find.register
+def _dropped(fault: Partition | Cut | Loss, trace: Trace) -> Iterator[Event]:
+    reason = "lost" if isinstance(fault, Loss) else "cut"
+    return (event for event in _on_link(fault, trace) if event.reason == reason)
 
 
-def _not_dropped(trace: Trace, fault: Any) -> Iterator[Event]:
-    return (event for event in _on_link(trace, fault) if event.what != "drop")
+def _not_dropped(trace: Trace, fault: Duplicate | Corrupt) -> Iterator[Event]:
+    return (event for event in _on_link(fault, trace) if event.what != "drop")
 
 
-def _duplicated(trace: Trace, fault: Any) -> Iterator[Event]:
+@_find.register
+def _duplicated(fault: Duplicate, trace: Trace) -> Iterator[Event]:
     seen = set()
     for event in _not_dropped(trace, fault):
         if event.data.id in seen:
@@ -62,13 +90,15 @@ def _duplicated(trace: Trace, fault: Any) -> Iterator[Event]:
         seen.add(event.data.id)
 
 
-def _corrupted(trace: Trace, fault: Any) -> Iterator[Event]:
+@_find.register
+def _corrupted(fault: Corrupt, trace: Trace) -> Iterator[Event]:
     changes = [(event.info, event.data.partition(": ")[2]) for event in trace.select("corrupt")]
     ids = {id for id, change in changes if len(set(change.split(" → "))) > 1}
     return (event for event in _not_dropped(trace, fault) if event.data.id in ids)
 
 
-def _stopped(trace: Trace, fault: Any) -> Iterator[Event]:
+@_find.register
+def _stopped(fault: Crash | PowerLoss, trace: Trace) -> Iterator[Event]:
     for node in fault.nodes:
         own = trace.select(("crash", "undone"), node=node, since=fault.at, until=fault.at)
         yield from own
@@ -85,59 +115,40 @@ def _missed(trace: Trace, node: str, since: float) -> list[Event]:
     return [event for event in drops if event.reason == "node down"]
 
 
-def _restarted(trace: Trace, fault: Any) -> list[Event]:
+@_find.register
+def _restarted(fault: Restart, trace: Trace) -> list[Event]:
     starts = trace.select("start", node=fault.node, since=fault.at, until=fault.at)
     return [event for event in starts if event.data > 1]
 
 
-def _waiting(trace: Trace, fault: Any) -> Iterator[Event]:
+def _waiting(trace: Trace, fault: Pause) -> Iterator[Event]:
     """Yield the messages that had to wait for a node, as they are finally handled."""
     queued = trace.select("queued", node=fault.node, since=fault.at, until=_end(fault))
     ids = {event.data for event in queued}
     return (event for event in trace.select("deliver", node=fault.node) if event.data.id in ids)
 
 
-def _paused(trace: Trace, fault: Any) -> list[Event]:
+@_find.register
+def _paused(fault: Pause, trace: Trace) -> list[Event]:
     pauses = trace.select("pause", node=fault.node, since=fault.at, until=fault.at)
     return [*pauses, *_waiting(trace, fault)] if pauses else []
 
 
-def _stalled(trace: Trace, fault: Any) -> list[Event]:
+@_find.register
+def _stalled(fault: DiskStall, trace: Trace) -> list[Event]:
     syncs = trace.select("synced", node=fault.node, since=_end(fault))
     return [event for event in syncs if event.time == _end(fault) or _began(trace, event, fault)]
 
 
-def _began(trace: Trace, sync: Event, fault: Any) -> bool:
+def _began(trace: Trace, sync: Event, fault: Fault) -> bool:
     return sync.cause >= 0 and trace.event(sync.cause).time < _end(fault)
 
 
-def _failed_sync(trace: Trace, fault: Any) -> list[Event]:
+@_find.register
+def _failed_sync(fault: DiskFailure, trace: Trace) -> list[Event]:
     errors = trace.select("disk error", node=fault.node, since=fault.at, until=_end(fault))
     errors = errors[:1] if fault.ends is None else errors
     crashes = trace.select("crash", node=fault.node, since=errors[0].time) if errors else []
     if crashes and crashes[0].data:  # the node has stopped itself
         return [*errors, *_missed(trace, fault.node, crashes[0].time)]
     return errors
-
-
-def _activity(trace: Trace, fault: Any) -> list[Event]:
-    """A slow node or a wrong clock can affect anything that the node handles."""
-    handled = trace.select(("deliver", "timer"), since=fault.at, until=_end(fault))
-    return [event for event in handled if event.node in fault.nodes]
-
-
-_FINDERS: dict[str, Callable[[Trace, Any], Iterable[Event]]] = {
-    "Crash": _stopped,
-    "PowerLoss": _stopped,
-    "Restart": _restarted,
-    "Pause": _paused,
-    "Partition": _dropped,
-    "Cut": _dropped,
-    "Loss": _dropped,
-    "Delay": _on_link,
-    "Reorder": _on_link,
-    "Duplicate": _duplicated,
-    "Corrupt": _corrupted,
-    "DiskStall": _stalled,
-    "DiskFailure": _failed_sync,
-}

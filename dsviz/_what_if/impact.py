@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from enum import IntEnum, StrEnum, auto
 from statistics import fmean
 from typing import Any
 
@@ -19,22 +20,55 @@ _CROWD = 30  # with more requests than this, some take longer after any change
 _NOTICEABLE = 1.2  # times the original latency
 
 
+class Rank(IntEnum):
+    """How bad a change is, the worst first."""
+
+    DAMAGE = auto()  # lost or wrong data
+    EXCUSED_DAMAGE = auto()
+    SCRIPTED_DAMAGE = auto()
+    NO_PROGRESS = auto()
+    FAILED = auto()  # a request, or a unit of work
+    UNDECIDED = auto()
+    AVOIDED = auto()  # the script's violation, which is the point of its player
+    DIFFERENT = auto()  # another result, or a repeat, to which no check objects
+    DELAYED = auto()
+    BETTER = auto()  # or at least no worse
+    SAME = auto()
+    NOISE = auto()  # what any change does to a busy system
+
+
+class Mark(StrEnum):
+    """What the checks make of a change, as the player labels it."""
+
+    FAILS = "Check fails"
+    STILL_FAILS = "Check still fails"
+    MODEL = "Our model's limit"
+    TOO_EARLY = "No verdict yet"
+    PASSES = "No check fails"
+
+
 @dataclass(frozen=True)
 class Change:
-    """One difference that a user would notice, when it shows, and the request that shows it."""
+    """One sentence on a difference, when it shows, and the request, records or check that do."""
 
     text: str
     at: float
+    rank: Rank
     op: Operation | None = None
-    is_worse: bool = True
-    is_stuck: bool = False  # something has still not happened when the run ends
+    names: tuple[str, ...] = ()
+    check: int | None = None
+    mark: Mark | None = None
+
+    @property
+    def is_stall(self) -> bool:
+        """Whether something has still not succeeded when the run ends."""
+        return self.rank in (Rank.NO_PROGRESS, Rank.FAILED, Rank.UNDECIDED)
 
 
 def request_changes(run: WhatIf) -> list[Change]:
-    """Return how the clients' requests fared differently, the gravest change first."""
+    """Return how the clients' requests fared differently."""
     requests = _Requests(run)
-    found = [*requests.unsuccessful(), *requests.results(), *requests.delays(), *requests.gains()]
-    return sorted(found, key=lambda change: not change.is_worse)
+    return [*requests.unsuccessful(), *requests.results(), *requests.delays(), *requests.gains()]
 
 
 def leader_changes(run: WhatIf) -> list[Change]:
@@ -48,10 +82,12 @@ def leader_changes(run: WhatIf) -> list[Change]:
         return []
     if not now:
         text = f"no node has become the leader since {ms(run.since)}"
-        return [Change(sentence(text), run.trace.duration, is_stuck=True)]
+        return [Change(sentence(text), run.trace.duration, Rank.FAILED)]
     at, node = now[-1]
     return [
-        Change(sentence(f"{run.words.node(node)} became the leader at {ms(at)}"), at, None, False)
+        Change(
+            sentence(f"{run.words.node(node)} became the leader at {ms(at)}"), at, Rank.DIFFERENT
+        )
     ]
 
 
@@ -91,7 +127,8 @@ class _Requests:
 
     def unsuccessful(self) -> Iterator[Change]:
         """Yield the requests that got no answer, were refused, or were never sent."""
-        stopped = self._standstill()
+        if stopped := self._standstill():
+            yield Change(stopped, self.end, Rank.FAILED)
         for status, fate in (("info", "got no answer"), ("fail", "failed")):
             new = [
                 op
@@ -119,10 +156,9 @@ class _Requests:
                 instead = f", instead of {earlier:,}" if earlier else ""
                 text = f"{count:,} of {len(self.now):,} requests {fate}{instead}"
             elif count > 1:
-                text += f", and the same happened to {counted(count - 1, 'other request')}"
-            text, stopped = f"{stopped}{sentence(text)}", ""
-            is_stuck = status == "info" or bool(self._standstill())
-            yield Change(text, first.return_ms or self.end, first, is_stuck=is_stuck)
+                text += f", like {counted(count - 1, 'other request')}"
+            at = self.end if len(self.now) > _CROWD or count > 1 else first.return_ms or self.end
+            yield Change(sentence(text), at, Rank.FAILED, first)
         # Any other client has decided against a request, or needed fewer retries.
         unable = {op.process for op in self.now if op.status == "info"}
         unable |= {event.node for event in self.run.trace.select("crash") if event.node}
@@ -132,7 +168,7 @@ class _Requests:
             text = f"{self._request(first)} was never sent"
             if missing > 1:
                 text = f"{missing:,} of {len(self.before):,} requests were never sent"
-            yield Change(stopped + sentence(text), self.end, is_stuck=True)
+            yield Change(sentence(text), self.end, Rank.FAILED)
 
     def _is_cut_short(self, op: Operation, was: Operation | None) -> bool:
         usual = _latency(was) if was and was.return_ms else 0.0
@@ -148,24 +184,25 @@ class _Requests:
         since = ms(last)
         if self.run.added and last <= self.run.added[0].at:
             since = self.words.fault_noun(self.run.added[0])
-        return f"No request has succeeded since {since}. "
+        return f"No request has succeeded since {since}."
 
     def results(self) -> Iterator[Change]:
         """Yield the requests that succeeded with another result."""
         nouns = self.run.notes.results
         other = [(op, was) for op, was in self.ok if op.result != was.result]
         other = [(op, was) for op, was in other if is_read(op) or op.f in nouns]
-        reads = [pair for pair in other if is_read(pair[0])]
+        reads = [pair for pair in other if is_read(pair[0]) or pair[0].value is None]
+        rank = Rank.NOISE if len(self.now) > _CROWD else Rank.DIFFERENT if reads else Rank.BETTER
         blamed = {id for verdict in self.run.verdicts for id in verdict.operations}
         for op, was in sorted(reads or other, key=lambda pair: pair[0].id in blamed)[-1:]:
             now, before = self.words.value(op.result), self.words.value(was.result)
             got = (
                 f"{now} instead of {before}" if now != before else _difference(op, was, self.words)
             )
-            got = f"{nouns[op.f]} {got}" if op.f in nouns and now != before else got
+            got = f"{nouns[op.f]} {got}".strip() if op.f in nouns and now != before else got
             more = f", and {len(other) - 1:,} more had another result" if len(other) > 1 else ""
             text = sentence(f"{self._request(op)} returned {got}{more}")
-            yield Change(text, op.return_ms or 0.0, op, is_worse=bool(reads))
+            yield Change(text, op.return_ms or 0.0, rank, op)
 
     def delays(self) -> Iterator[Change]:
         """Yield the request that was held up most."""
@@ -176,17 +213,17 @@ class _Requests:
         if slow:
             op, was = max(slow, key=lambda pair: _latency(pair[0]) - _latency(pair[1]))
             took = f"{ms(_latency(op))} instead of {ms(_latency(was))}{self._until(op, was)}"
-            more = f", and {len(slow) - 1:,} more took noticeably longer" if len(slow) > 1 else ""
+            more = f", and {len(slow) - 1:,} more took longer" if len(slow) > 1 else ""
             text = f"{self._request(op)} took {took}{more}"
             if len(self.now) > _CROWD:
                 text = self._latencies()
             if text:
-                yield Change(sentence(text), op.return_ms or 0.0, op)
+                yield Change(sentence(text), op.return_ms or 0.0, Rank.DELAYED, op)
         elif late := [((op.call_ms or 0) - (was.call_ms or 0), op) for op, was in self.ok]:
             delay, op = max(late, key=lambda pair: pair[0])
             if delay > least:
                 text = f"{self._request(op)} was sent {ms(delay)} late"
-                yield Change(sentence(text), op.call_ms or 0.0, op)
+                yield Change(sentence(text), op.call_ms or 0.0, Rank.DELAYED, op)
 
     def _latencies(self) -> str:
         now, before = (
@@ -209,7 +246,7 @@ class _Requests:
         return ""
 
     def gains(self) -> Iterator[Change]:
-        """Yield the requests that succeed only now."""
+        """Yield the requests that succeed only now, or sooner."""
         new = [
             op for op, was in self.pairs if op.status == "ok" and not (was and was.status == "ok")
         ]
@@ -218,7 +255,12 @@ class _Requests:
             text, at = f"{self._request(new[0])} now succeeds", new[0].return_ms or 0.0
             if len(new) > 1 and now > before:
                 text, at = f"{now:,} requests succeeded instead of {before:,}", self.end
-            yield Change(sentence(text), at, new[0], is_worse=False)
+            yield Change(sentence(text), at, Rank.BETTER, new[0])
+        elif self.ok:
+            slowest, earlier = (max(map(_latency, ops)) for ops in zip(*self.ok, strict=True))
+            if earlier > _NOTICEABLE * slowest + self.run.scripted.duration / 200:
+                text = f"the slowest request took only {ms(slowest)} instead of {ms(earlier)}"
+                yield Change(sentence(text), self.end, Rank.BETTER)
 
     def is_unchanged(self) -> bool:
         """Return whether every request has the same outcome and result."""

@@ -4,20 +4,22 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 from dsviz.content import _wording
 from dsviz.errors import DsvizError
+from dsviz.sim.faults import FAULTS, Fault
 from dsviz.sim.scenario import Scenario
 
 FILE = "what_if.toml"
 _COMMON = Path(__file__).with_name(FILE)  # the limits that all lessons share
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class Note:
-    """A limit of the model, or where a failure is repaired. An empty condition always holds."""
+    """A text, and the conditions under which it applies. An empty condition always holds."""
 
     text: str
     checks: Sequence[str] = ()
@@ -27,7 +29,6 @@ class Note:
     scenarios: Sequence[str] = ()  # beginnings of names
     classes: Sequence[str] = ()  # some node is an instance of one of these
     without: Sequence[str] = ()  # no node is
-    explains_stalls: bool = False  # a limit also shows if work is left undone and no node is down
 
     def is_for(self, scenario: Scenario) -> bool:
         """Return whether the note is about this scenario and the classes that run in it."""
@@ -38,13 +39,36 @@ class Note:
             and classes.isdisjoint(self.without)
         )
 
-    def covers(self, fault: Any, messages: Iterable[str]) -> bool:
+    def is_about(self, kind: type[Fault]) -> bool:
+        """Return whether the note lists a kind of fault."""
+        return any(issubclass(kind, FAULTS[name]) for name in self.faults)
+
+    def covers(self, fault: Fault, messages: Iterable[str]) -> bool:
         """Return whether the note is about a fault that hit these kinds of message."""
         return (
-            _allows(self.faults, [type(fault).__name__])
+            (not self.faults or self.is_about(type(fault)))
             and _allows(self.nodes, fault.nodes)
             and _allows(self.messages, messages)
         )
+
+
+@dataclass(frozen=True, eq=False)
+class Limit(Note):
+    """What the model leaves out, and what the real system would do."""
+
+    explains_stalls: bool = False
+    excuses: bool = True  # false if a real system can fail in the same way
+    permanent: bool = False  # it also holds for a cut that never ends
+    needs_one_of: Sequence[str] = ()  # nodes, of which the real system needs one too
+
+
+@dataclass(frozen=True, eq=False)
+class Repair(Note):
+    """Where the course deals with a failure. The `promise` is for what the sweep replays there."""
+
+    promise: str = ""
+    players: Mapping[str, str] = field(default_factory=dict)  # the repaired cell, by scenario
+    withstands: Sequence[str] = ()  # kinds of fault, one at a time
 
 
 def _allows(wanted: Sequence[str], found: Iterable[str]) -> bool:
@@ -77,8 +101,16 @@ class Notes:
     requests: Mapping[str, str] = field(default_factory=dict)
     results: Mapping[str, str] = field(default_factory=dict)
     messages: Mapping[str, str] = field(default_factory=dict)
-    limits: Sequence[Note] = ()
-    repairs: Sequence[Note] = ()
+    limits: Sequence[Limit] = ()
+    repairs: Sequence[Repair] = ()
+    audits: Sequence[str] = ()
+
+    def function(self, name: str) -> Any:
+        """Return a function of the lesson, such as ``demos._billed``."""
+        module, _, name = name.rpartition(".")
+        return getattr(
+            import_module(".".join(("dsviz", *Path(self.folder).parts[-2:], module))), name
+        )
 
 
 def notes_of(scenario: Scenario) -> Notes:
@@ -90,8 +122,10 @@ def notes_of(scenario: Scenario) -> Notes:
     for name, own in data.pop("scenario", {}).items():
         data |= own if scenario.name.startswith(name) else {}
     try:
-        limits = [Note(**one) for one in (*data.pop("limit", ()), *_wording.read(_COMMON)["limit"])]
-        repairs = [Note(**one) for one in data.pop("repair", ())]
+        limits = [
+            Limit(**one) for one in (*data.pop("limit", ()), *_wording.read(_COMMON)["limit"])
+        ]
+        repairs = [Repair(**one) for one in data.pop("repair", ())]
         work = data.pop("work", None)
         return Notes(
             scenario._lesson,

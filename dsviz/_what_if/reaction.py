@@ -3,33 +3,36 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
-from typing import Any
+from collections.abc import Iterator, Sequence
+from itertools import product
 
 from dsviz._what_if.damage import hit_by
 from dsviz._what_if.effects import MESSAGES, receivers
-from dsviz._what_if.leaders import elections
 from dsviz._what_if.subject import Moment, Subject
 from dsviz._what_if.words import sentence
+from dsviz.sim.faults import (
+    Fault,
+)
 from dsviz.trace import Event, Trace, _exceptions
 
 _MOST = 3
 _RARE = 3  # messages of one kind on one link
+_ROUTINE = 6  # messages of one kind in all, above which only those about the subject are told
 
 Route = tuple[str | None, str, str | None]
 
 
-def reaction(subject: Subject, fault: Any, until: float) -> list[Moment]:
-    """Return the most telling reactions between a fault and `until` ms."""
+def reaction(subject: Subject, faults: Sequence[Fault], until: float) -> list[Moment]:
+    """Return the most telling reactions to some faults until `until` ms."""
     found: dict[float, Moment] = {}
-    for find in (_crashes, _new_leaders, _retries, _new_timers, _new_messages):
-        for moment in find(subject, fault, until):
+    for find, fault in product((_crashes, _retries, _new_timers, _new_messages), faults):
+        for moment in find(subject, fault, until) if len(found) < _MOST else ():
             if fault.at <= moment.at <= until:
                 found.setdefault(round(moment.at, 3), moment)
     return list(found.values())[:_MOST]
 
 
-def _crashes(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
+def _crashes(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:
     for time, _, _, node, _, text, *_ in _exceptions(subject.run.trace)[:1]:
         error = text.splitlines()[-1].partition(":")[0]
         why = "its sync failed" if error == "DiskError" else f"its code raises {error}"
@@ -37,17 +40,7 @@ def _crashes(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
         yield Moment(time, "Reaction", sentence(text), (node,))
 
 
-def _new_leaders(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
-    run = subject.run
-    usual = elections(run.original.trace) if fault in run.added else []
-    new = [one for one in elections(run.trace) if fault.at < one[0] <= until and one not in usual]
-    for at, node in new[-1:]:
-        yield Moment(
-            at, "Reaction", sentence(f"{run.words.node(node)} becomes the leader"), (node,)
-        )
-
-
-def _retries(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
+def _retries(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:
     """Find where the request, or the message that the fault hit, is sent again."""
     run, words = subject.run, subject.run.words
     hit = hit_by(subject, fault, until)
@@ -56,7 +49,7 @@ def _retries(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
         # A client may send the same request several times as different operations.
         ops = {event.time for event in run.trace.select("invoke", node=first.peer)}
         copies = _copies(run.trace, first)
-        if len(copies) <= len(_copies(run.without(fault), first)):
+        if first in lost and len(copies) <= len(_copies(run.without(fault), first)):
             continue  # these messages only happen to be equal
         again = [
             event
@@ -70,11 +63,6 @@ def _retries(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
             text = f"{words.node(event.peer)} sends {words.message(event.data)} again"
             text += f", now to {words.node(event.node)}" * (event.node != first.node)
             text += ", and this time it arrives" * (bool(arrived) and first.what == "drop")
-            if _is_periodic(subject, fault, event):
-                if not arrived:
-                    break
-                text = f"{words.node(event.peer)} sends its next “{event.data.kind}”"
-                text += f" to {words.node(event.node)}, which arrives"
             nodes = (event.peer, event.node)
             yield Moment(event.sent_at, "Reaction", sentence(text), nodes, [event.data.kind])
             return
@@ -91,13 +79,6 @@ def _serves_a_later_request(trace: Trace, message: Event, first: Event) -> bool:
     return False
 
 
-def _is_periodic(subject: Subject, fault: Any, message: Event) -> bool:
-    """Return whether a message comes from a timer that also keeps firing without the fault."""
-    run = subject.run
-    names = [e.data for e in run.trace.select("timer", node=message.peer) if e.seq == message.cause]
-    return sum(e.data in names for e in run.without(fault).select("timer", node=message.peer)) > 3
-
-
 def _copies(trace: Trace, first: Event) -> list[Event]:
     """Return the messages that repeat one. A retry may have further fields."""
     fields = first.data.body.items()
@@ -108,7 +89,7 @@ def _copies(trace: Trace, first: Event) -> list[Event]:
     ]
 
 
-def _new_timers(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
+def _new_timers(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:
     """Find the first timeout that does not otherwise expire, and what its node then sends."""
     run = subject.run
     causes = {event.cause for event in run.without(fault)}  # a timer may fire and do nothing
@@ -131,7 +112,7 @@ def _new_timers(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
         return
 
 
-def _new_messages(subject: Subject, fault: Any, until: float) -> Iterator[Moment]:
+def _new_messages(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:
     """Find the messages that their sender does not otherwise send, or not as often."""
     run = subject.run
     usual = Counter(map(_route, run.without(fault).select(MESSAGES, since=fault.at)))
@@ -143,15 +124,16 @@ def _new_messages(subject: Subject, fault: Any, until: float) -> Iterator[Moment
         if seen[_route(event)] - 1 == usual[_route(event)] <= _RARE:
             further.append(event)
     requests = {(event.node, event.time) for event in run.trace.select("invoke")}
-    kinds = {(sender, kind) for sender, kind, _ in usual}
+    kinds = Counter(kind for _, kind, _ in usual.elements())
     new = [
         event
         for event in further
         if fault.at <= event.sent_at <= until
         if subject.relevance(event) and (event.peer, event.sent_at) not in requests
+        if subject.relevance(event) > 1 or kinds[event.data.kind] <= _ROUTINE
     ]
     told = set()
-    for event in sorted(new, key=lambda e: (usual[_route(e)] > 0, _route(e)[:2] in kinds)):
+    for event in sorted(new, key=lambda e: (usual[_route(e)] > 0, kinds[e.data.kind])):
         if event.data.kind not in told:
             told.add(event.data.kind)
             yield _sends(subject, event, receivers(event, messages))

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import replace
 from functools import cached_property
+from itertools import product
 from typing import Any
 
-from dsviz._what_if.effects import effects_of, kinds_in
-from dsviz._what_if.notes import Note, notes_of
+from dsviz._what_if.effects import effects_of
+from dsviz._what_if.limits import lifted, meets
+from dsviz._what_if.notes import Limit, notes_of
 from dsviz._what_if.words import Words, ms
 from dsviz.check._outages import still_down, unhealed
 from dsviz.check.verdict import Verdict
@@ -19,6 +22,8 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import Event, Trace
 
 Faults = tuple[Fault, ...]
+
+_INSTANT = 0.001  # ms
 
 
 class WhatIf:
@@ -47,9 +52,12 @@ class WhatIf:
         self.since = min((fault.at for fault in (*self.added, *self.removed)), default=0.0)
         if self.is_changed:
             notes = self.notes
-            self.scenario = settled(scenario, faults, notes.settle_ms, self.since, notes.extend)
+            self.scenario = settled(
+                scenario, faults, notes.settle_ms, self.since, notes.extend, self.added
+            )
         self._original = original
         self._runs: dict[Faults, Trace] = {}
+        self._pasts: dict[tuple[Faults, float], Trace] = {}
         self._effects: dict[Fault, list[Event]] = {}
 
     @property
@@ -89,22 +97,40 @@ class WhatIf:
             self._effects[fault] = effects_of(self.trace, fault)
         return self._effects[fault]
 
-    def covered_by(self, note: Note, faults: Sequence[Fault]) -> list[Fault]:
-        """Return those of these faults that had an effect, and that a note is about."""
-        possible = (fault for fault in faults if note.covers(fault, note.messages))
-        hits = ((fault, self.effects(fault)) for fault in possible)
-        return [fault for fault, hit in hits if hit and note.covers(fault, kinds_in(hit))]
+    def with_faults(self, faults: Faults) -> WhatIf:
+        """Return another what-if of the same script."""
+        return WhatIf(
+            self.scripted, self.seed, self.script, faults, self.checks, lambda: self.original
+        )
 
     @cached_property
-    def limits(self) -> list[tuple[Note, list[Fault]]]:
+    def limits(self) -> dict[Limit, list[Fault]]:
         """The limits of the model that the run has met, each with the added faults that did."""
-        found = ((note, self.covered_by(note, self.added)) for note in self.notes.limits)
-        return [(note, faults) for note, faults in found if faults]
+        found: dict[Limit, list[Fault]] = {}
+        for limit, one in product(self.notes.limits, self.added):
+            # Finding a fault's effects takes time, so the other conditions come first.
+            if limit.covers(one, limit.messages) and meets(
+                limit, one, self.effects(one), self.trace
+            ):
+                found.setdefault(limit, []).append(one)
+        return found
+
+    def without_limits(self, limits: Sequence[Limit]) -> Trace:
+        """Return the run without the faults that meet these limits."""
+        added = tuple(self.added)
+        for limit in limits:
+            added = lifted(limit, self.limits[limit], added)
+        rest = (*(fault for fault in self.faults if fault not in self.added), *added)
+        return self.baseline if rest == self.script else self._run(rest)
 
     @property
     def is_outside_the_model(self) -> bool:
         """Whether a fault broke an assumption on which all of the lesson's code relies."""
-        return any("*" in note.checks for note, _ in self.limits)
+        return any("*" in limit.checks for limit in self.limits)
+
+    def tolerating_corruption(self) -> AbstractContextManager[None]:
+        """Return a context in which the lesson's code may raise if that assumption is broken."""
+        return suppress(Exception) if self.is_outside_the_model else nullcontext()
 
     @property
     def waited(self) -> str:
@@ -117,33 +143,104 @@ class WhatIf:
             last, when = self.trace.select("fault")[-1], " began"
         return f"The run waited {ms(self.trace.duration - last.time)} after the last fault{when}."
 
+    # The verdicts. A check is known by its number: the player's come first, then the audits.
+
     @cached_property
     def verdicts(self) -> list[Any]:
-        """What the checks say. Raises what a check raises."""
-        if not (self.is_changed and self.notes.folder):
-            return [check(self.trace) for check in self.checks]
-        return [self._judge(check) for check in self.checks]
+        """What the player's checks say. Raises what a check raises."""
+        if self.is_changed:
+            return self.findings[: len(self.checks)]
+        return [check(self.trace) for check in self.checks]
 
-    def _judge(self, check: Callable[[Trace], Any]) -> Any:
-        try:
-            verdict = check(self.trace)
-        except Exception:
-            if not self.is_outside_the_model:
-                raise
-            return _undecided(check(self.baseline), "The check cannot make sense of this run.")
-        if verdict.status == "ok" and self.is_outside_the_model and not check(self.baseline).ok:
-            return _undecided(verdict, "The check may have been misled by a corrupted message.")
-        if verdict.status == "violated" and self._is_excused(check, verdict):
-            return _undecided(verdict, verdict.sentence)
-        if verdict.check in self.notes.progress:
-            return replace(verdict, sentence=f"{verdict.sentence} {self.waited}".strip())
+    @cached_property
+    def findings(self) -> list[Any]:
+        """The verdicts, followed by those of the audits."""
+        found = list(self.unexcused)
+        for number, verdict in enumerate(found):
+            if number in self.excuses:
+                found[number] = _undecided(verdict, verdict.sentence)
+            elif verdict.check in self.notes.progress:
+                found[number] = replace(
+                    verdict, sentence=f"{verdict.sentence} {self.waited}".strip()
+                )
+        return found
+
+    @cached_property
+    def unexcused(self) -> list[Any]:
+        """The findings, before a limit turns any of them into `undecided`."""
+        known = [] if self.is_changed else self.verdicts
+        numbers = range(len(known), len(self.checks) + len(self.notes.audits))
+        return [*known, *map(self._judge, numbers)]
+
+    @cached_property
+    def excuses(self) -> dict[int, Limit]:
+        """The limit that excuses each violation, if one does."""
+        limits, found = [limit for limit in self.limits if limit.excuses], {}
+        for number, verdict in enumerate(self.unexcused):
+            own = [limit for limit in limits if {"*", verdict.check} & {*limit.checks}]
+            if self.is_due_to(own, number):
+                found[number] = next((one for one in own if self.is_due_to([one], number)), own[0])
+        return found
+
+    def is_due_to(self, limits: Sequence[Limit], number: int) -> bool:
+        """Return whether a violation disappears without the faults that meet its limits."""
+        verdict = self.unexcused[number]
+        if verdict.status != "violated" or not any(
+            {"*", verdict.check} & {*one.checks} for one in limits
+        ):
+            return False
+        return not self.violates(number, self.without_limits(limits))
+
+    def check(self, number: int, trace: Trace) -> Any:
+        """Return what one check says about this run or a variation of it."""
+        check = [*self.checks, *map(self.notes.function, self.notes.audits)][number]
+        with self.tolerating_corruption():
+            return check(trace)
+        return _undecided(check(self.baseline), "The check cannot make sense of this run.")
+
+    def violates(self, number: int, trace: Trace) -> bool:
+        """Return whether a variation of this run violates a check, by the same rules."""
+        status = self.check(number, trace).status
+        return status == "violated" or (
+            status == "undecided" and bool(self._earlier_damage(number, trace))
+        )
+
+    def _judge(self, number: int) -> Any:
+        verdict = self.check(number, self.trace)
+        if self.is_outside_the_model and verdict.ok and not self.check(number, self.baseline).ok:
+            verdict = _undecided(verdict, "The check may have been misled by a corrupted message.")
+        if verdict.status == "undecided":
+            return self._earlier_damage(number, self.trace) or verdict
         return verdict
 
-    def _is_excused(self, check: Callable[[Trace], Any], verdict: Verdict) -> bool:
-        """Return whether a violation disappears without the faults that meet a limit."""
-        limits = (faults for note, faults in self.limits if {"*", verdict.check} & {*note.checks})
-        faults = [fault for some in limits for fault in some]
-        return bool(faults) and check(self.without(*faults)).status != "violated"
+    def _earlier_damage(self, number: int, trace: Trace) -> Verdict | None:
+        """Return a violation that a run already had when a fault put it out of the check's reach.
+
+        The run's own past is judged. That may end in the middle of a request, so the violation
+        counts only if it would have lasted without the later faults.
+        """
+        added = [fault for fault in self.added if fault in trace.faults and self.notes.folder]
+        for fault in reversed(added):
+            rest = tuple(one for one in trace.faults if one not in added or one.at < fault.at)
+            if rest == self.script and self.original.findings[number].status != "violated":
+                break
+            then: Verdict = self.check(number, self._past(trace.faults, fault.at))
+            if then.status != "violated" or then.check in self.notes.progress:
+                continue
+            later = self.check(number, self._run(rest))
+            if later.status == "violated" and (
+                then.sentence == later.sentence or then.at == later.at
+            ):
+                when = f"That was already so before {self.words.fault_noun(fault)}."
+                return replace(then, sentence=f"{then.sentence} {when}")
+        return None
+
+    def _past(self, faults: Faults, until: float) -> Trace:
+        if (faults, until) not in self._pasts:
+            past = next(self.scenario.unfold(self.seed, faults, max(0.0, until - _INSTANT)))
+            begun = tuple(fault for fault in faults if fault.at < until)
+            self._pasts[faults, until] = replace(past, faults=begun, _cast=self.trace._cast)
+        return self._pasts[faults, until]
 
 
 def _undecided(verdict: Verdict, sentence: str) -> Verdict:

@@ -18,7 +18,7 @@ from dsviz.draw.heartbeats import heartbeats
 from dsviz.trace import Event, Message, Operation
 from dsviz.trace._records import records_in
 
-_HEARTBEATS = ("heartbeat", "beat", "heard", "alive")  # as in player_parts/legend.js
+HEARTBEATS = ("heartbeat", "beat", "heard", "alive")  # as in player_parts/legend.js
 _RECORD = re.compile(r"(?:\b[A-Za-z]+|#)\d+\b")  # such as m2, T1 or #3
 
 
@@ -30,6 +30,7 @@ class Moment(NamedTuple):
     text: str
     nodes: Sequence[str | None] = ()
     kinds: Sequence[str] = ()
+    until: float = 0.0  # the end of the series that it stands for
 
 
 class Subject:
@@ -57,7 +58,8 @@ class Subject:
         names = [one for one in _RECORD.findall(verdict.sentence) if one not in run.trace.nodes]
         history = run.trace.history()
         ops = [op for op in history if op.id in verdict.operations]
-        names = names[-1:] if "although" in verdict.sentence else names
+        written = {str(op.value) for op in history if op.status == "ok" and not is_read(op)}
+        names.sort(key=lambda name: name not in written)
         named = [op for op in history if op.value in names[:1] or op.key in names[:1]]
         if not any(op in ops for op in named):
             ops = [*named[:1], *ops]
@@ -91,7 +93,7 @@ class Subject:
 
     def is_heartbeat(self, message: Message) -> bool:
         """Return whether the player hides a message of this run at first."""
-        return message.kind in _HEARTBEATS or message.id in self._heartbeats
+        return message.kind in HEARTBEATS or message.id in self._heartbeats
 
     def relevance(self, event: Event) -> int:
         """Rank a message: sent for the subject (3), mentions it (2), other (1), heartbeat (0)."""
@@ -104,9 +106,9 @@ class Subject:
         """Return how the subject got to where it is at `until` ms."""
         found = [moment for op in self.ops[:2] for moment in self._answered(op)]
         found = found or [*self._evidence()] or [*self._stored()]
-        return [moment for moment in found if moment.at <= until][-3:]
+        return [*[moment for moment in found if moment.at <= until][-3:], *self._waits()]
 
-    def waits(self) -> Iterator[Moment]:
+    def _waits(self) -> Iterator[Moment]:
         """Yield where a request arrived that its server never answered, although it stayed up."""
         trace, words = self.run.trace, self.run.words
         for op, request in self.requests:

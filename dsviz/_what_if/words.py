@@ -9,6 +9,7 @@ from typing import Any
 from dsviz._what_if.notes import Notes
 from dsviz.draw.labels import message_label, short
 from dsviz.draw.text import joined
+from dsviz.sim import faults
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Operation, _names
 from dsviz.trace._history import request_text
@@ -26,23 +27,23 @@ _PLURAL_SUBJECT = re.compile(
     rf"(?:^|(?<=because ))(the \w+(?:er|or|nt)s) ({'|'.join(_PLURAL_VERBS)})\b"
 )
 _FAULT_NOUNS = {
-    "Crash": "the crash of {nodes}",
-    "Restart": "the restart of {nodes}",
-    "PowerLoss": "the power loss of {nodes}",
-    "Pause": "the pause of {nodes}",
-    "Slow": "the slowdown of {nodes}",
-    "DiskStall": "the disk stall of {nodes}",
-    "DiskFailure": "the failed sync of {nodes}",
-    "BitRot": "the flipped bit of {nodes}",
-    "ClockDrift": "the clock drift of {nodes}",
-    "ClockSkew": "the clock jump of {nodes}",
-    "Partition": "the partition",
-    "Cut": "the cut{link}",
-    "Loss": "the packet loss{link}",
-    "Delay": "the delay{link}",
-    "Duplicate": "the duplication{link}",
-    "Reorder": "the reordering{link}",
-    "Corrupt": "the corruption{link}",
+    faults.Crash: "the crash of {nodes}",
+    faults.Restart: "the restart of {nodes}",
+    faults.PowerLoss: "the power loss of {nodes}",
+    faults.Pause: "the pause of {nodes}",
+    faults.Slow: "the slowdown of {nodes}",
+    faults.DiskStall: "the disk stall of {nodes}",
+    faults.DiskFailure: "the failed sync of {nodes}",
+    faults.BitRot: "the flipped bit of {nodes}",
+    faults.ClockDrift: "the clock drift of {nodes}",
+    faults.ClockSkew: "the clock jump of {nodes}",
+    faults.Partition: "the partition",
+    faults.Cut: "the cut{link}",
+    faults.Loss: "the packet loss{link}",
+    faults.Delay: "the delay{link}",
+    faults.Duplicate: "the duplication{link}",
+    faults.Reorder: "the reordering{link}",
+    faults.Corrupt: "the corruption{link}",
 }
 
 
@@ -65,6 +66,8 @@ def is_read(op: Operation) -> bool:
 
 def _plain(value: Any) -> str:
     """Unlike `short`, this does not write a pair of numbers as a version, such as 70.1."""
+    if isinstance(value, bool):
+        return "yes" if value else "no"
     if isinstance(value, Mapping):
         return " ".join(f"{short(key)}={_plain(one)}" for key, one in value.items()) or "nothing"
     if isinstance(value, list | tuple):
@@ -100,17 +103,17 @@ class Words:
         """Return a check's sentence with display names."""
         return _names.in_prose(self._cast, text)
 
-    def fault(self, fault: Any) -> str:
+    def fault(self, fault: faults.Fault) -> str:
         """Return a fault as a clause: ``broker 2 crashes at 150 ms``."""
         return str(_names.in_fault(self._phrases, fault, article=True))
 
-    def fault_noun(self, fault: Any) -> str:
+    def fault_noun(self, fault: faults.Fault) -> str:
         """Return a fault as a noun: ``the crash of broker 2``."""
         ends = (("from", getattr(fault, "src", None)), ("to", getattr(fault, "dst", None)))
         link = "".join(f" {word} {self.node(id)}" for word, id in ends if id)
         nodes = self.nodes(fault.nodes) if fault.nodes else ""
-        noun = _FAULT_NOUNS.get(type(fault).__name__, f"the {fault.label}")
-        return noun.format(nodes=nodes, link=link)
+        nouns = (noun for kind, noun in _FAULT_NOUNS.items() if isinstance(fault, kind))
+        return next(nouns, f"the {fault.label}").format(nodes=nodes, link=link)
 
     def value(self, value: Any) -> str:
         """Return a result or a field."""

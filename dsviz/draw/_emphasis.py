@@ -109,13 +109,19 @@ def stalls_at(trace: Trace, t: float) -> list[Callout]:
     labels = []
     for client, rows in waiting.items():
         if _down_since(data, client, t) is None:
-            what = f"{len(rows):,} requests" if rows[1:] else data["texts"][ops["f"][rows[0]]]
+            what = f"{len(rows):,} requests" if rows[1:] else _operation(data, rows[0])
             waited = t - ops["call"][rows[0]]
             per_ms = 1 if stall >= 10 else 10 if waited >= 1 else 1000
             waited = int(waited * per_ms + 0.5) / per_ms  # JavaScript rounds halves up
             text = f"{what} stalled for {'up to ' if rows[1:] else ''}{waited:,g} ms"
             labels.append(Callout(names[client], text, "slow"))
     return labels
+
+
+def _operation(data: Mapping[str, Any], row: int) -> str:
+    """Return an operation in the lesson's words, or else its verb."""
+    verb, label = (str(data["texts"][data["ops"][name][row]]) for name in ("f", "text"))
+    return verb.replace("_", " ") if label.startswith(verb) else f"“{label}”"
 
 
 def _timeouts(data: Mapping[str, Any], names: list[str], t: float) -> Iterator[Callout]:
@@ -125,7 +131,7 @@ def _timeouts(data: Mapping[str, Any], names: list[str], t: float) -> Iterator[C
     ended.sort(key=lambda row: (ops["end"][row], -row))
     for client, row in {ops["client"][row]: row for row in ended}.items():
         if ops["status"][row] == "info" and _down_since(data, client, t) is None:
-            yield Callout(names[client], f"{data['texts'][ops['f'][row]]} timed out", "slow")
+            yield Callout(names[client], f"{_operation(data, row)} timed out", "slow")
 
 
 def _down_since(data: Mapping[str, Any], node: int, t: float) -> float | None:

@@ -86,7 +86,8 @@ def scene(
 
 
 def _violated(violation: Violation) -> str:
-    return f"Violated: {violation.get('label') or violation['check']}. {violation['sentence']}"
+    title = violation.get("label") or violation["check"]
+    return f"The check “{title}” failed. {violation['sentence']}"
 
 
 def _write(

@@ -9,12 +9,13 @@ from operator import itemgetter
 from typing import Any, NamedTuple
 
 from dsviz._what_if.answer import Answer, answer_of
+from dsviz._what_if.restart import useful_restart
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.story import story_of
 from dsviz.draw import frames
 from dsviz.draw.layout import _layout_of
 from dsviz.draw.packing import packed
-from dsviz.sim.faults import Fault
+from dsviz.sim.faults import Fault, Restart
 from dsviz.sim.garbage import garbage_later
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace, _exception_note, _exceptions, _names
@@ -61,6 +62,12 @@ class Future:
         """The stops that explain a what-if. Finding its causes takes further runs."""
         run, answer = self._what_if, self._answer
         return story_of(run, answer, self.lamps) if run and answer else []
+
+    @cached_property
+    def _restarts(self) -> list[Restart]:
+        """The restart to offer. Trying it takes further runs, so the page asks when it is idle."""
+        run, answer = self._what_if, self._answer
+        return useful_restart(run, answer.restartable) if run and answer else []
 
     @cached_property
     def _exception(self) -> str:

@@ -29,7 +29,7 @@ from dsviz.widgets.futures import Faults, Future, Runs, State
 from dsviz.widgets.guide import Guide
 from dsviz.widgets.links import opened_by
 from dsviz.widgets.screen import Screen
-from dsviz.widgets.told import explained
+from dsviz.widgets.told import answered, explained
 
 
 class Player(Screen):
@@ -298,10 +298,16 @@ class Player(Screen):
 
     def _restart(self) -> None:
         """Restart the nodes that the what-if on show is waiting for."""
-        answer = self._on_show[-1]._answer
-        if answer and answer.restarts:  # a second click finds none
-            lines = (f"player.inject({fault!r})" for fault in answer.restarts)
-            self._change((*self._branches.faults, *answer.restarts), "; ".join(lines))
+        if restarts := self._on_show[-1]._restarts:  # a second click finds none
+            lines = (f"player.inject({fault!r})" for fault in restarts)
+            self._change((*self._branches.faults, *restarts), "; ".join(lines))
+
+    def _try_restarts(self) -> None:
+        """Find out which restarts the runs on show can offer."""
+        with garbage_later():
+            for run in self._on_show:
+                _ = run._restarts
+        self._view = self._view | {"answers": [answered(run) for run in self._on_show]}
 
     def _change(self, faults: Faults, line: str) -> None:
         self._become(self._branches.with_faults(faults), line)
@@ -446,6 +452,7 @@ class Player(Screen):
             "close": lambda: self.close_future(content.get("future")),
             "explain": self.explain,
             "restart": self._restart,
+            "try restarts": self._try_restarts,
             "why": lambda: self.why(content.get("operation"), content.get("future")),
         }
         verb = content.get("do") if isinstance(content, dict) else None

@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from dsviz._what_if import story
+from dsviz._what_if.impact import Mark, Rank
+from dsviz._what_if.words import ms
 from dsviz.check.origin import origin
 from dsviz.check.why import Why, why
 from dsviz.draw import frames
@@ -52,15 +54,25 @@ def answered(future: Future) -> dict[str, Any] | None:
     answer, run = future._answer, future._what_if
     if answer is None or run is None:
         return None
+    restarts = vars(future).get("_restarts")  # None until they have been tried
+    lead = answer.changes[0]
     return {
-        "impact": answer.impact,
-        "worse": answer.is_worse,
-        "scripted": [one.check for one in run.original.verdicts if one.status == "violated"],
-        "remarks": f"{answer.outage} {answer.limit}".strip(),
-        "restart": run.words.nodes(fault.node for fault in answer.restarts)
-        if answer.restarts
-        else "",
-        "restart_at": answer.restarts[0].at if answer.restarts else None,
+        "shown": [
+            {
+                "text": one.text,
+                "mark": str(one.mark or ""),
+                "kind": one.mark and one.mark.name.lower(),
+            }
+            for one in answer.shown
+        ],
+        "check": lead.check,
+        "failed": lead.mark in (Mark.FAILS, Mark.STILL_FAILS),
+        "worse": lead.rank < Rank.BETTER and lead.rank is not Rank.AVOIDED,
+        "down": answer.down,
+        "details": answer.details,
+        "untried": restarts is None and bool(answer.restartable),
+        "restart": f"{answer.restart_label} at {ms(restarts[0].at)}" if restarts else "",
+        "restart_at": restarts[0].at if restarts else None,
     }
 
 

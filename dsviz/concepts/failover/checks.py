@@ -33,6 +33,22 @@ def _is_overwritten(trace: Trace, ack: Event, order: str) -> bool:
     return any(order not in (value for _, value in log) for log in taken)
 
 
+def _lacked(trace: Trace, node: str | None, acks: dict[int, Event]) -> list[Operation]:
+    """Return the acknowledged writes that a database has neither acknowledged nor copied."""
+    logs = trace.select("deliver", node, "replicate")
+    taken = [e.data.log for e in logs if e.data.epoch == _epoch(trace, node, e.time)]
+    copied = {value for log in taken for _, value in log}
+    others = (op for op in trace.history() if op.id in acks and acks[op.id].peer != node)
+    return [op for op in others if op.value not in copied]
+
+
+def _diverged(trace: Trace, acks: dict[int, Event]) -> list[Operation]:
+    """If no log has every acknowledged write, return those that the newest leader lacks."""
+    lacked = {node: _lacked(trace, node, acks) for node in ("a", "b")}
+    newest = max(acks.values(), key=lambda ack: (_epoch(trace, ack.peer, ack.sent_at), ack.sent_at))
+    return lacked[newest.peer] if all(lacked.values()) else []
+
+
 def _verdict_on_missing(trace: Trace, missing: list[Operation]) -> Verdict:
     """Tell the writes that the last log lacks apart: lost, or only out of reach."""
     acks = {event.seq: event for event in trace.select("deliver", kind="ok")}
@@ -58,6 +74,10 @@ def _verdict_on_missing(trace: Trace, missing: list[Operation]) -> Verdict:
         text = f"Only {trace._name(holders[gone[0].id])} has it, and a former leader's log is"
         return replace(verdict, sentence=f"{verdict.sentence} {text} overwritten when it rejoins.")
     if missing and not gone:
+        if gone := _diverged(trace, {op: acks[cause] for op, cause in answers.items()}):
+            verdict = verdict_on_lost(trace, gone)
+            text = "The logs have diverged, so whichever database leads, a write is lost."
+            return replace(verdict, sentence=f"{verdict.sentence} {text}")
         first, holder = missing[0], holders[missing[0].id]
         where = trace._name(holder) + (", which is down" if holder in down else "")
         text = f"Write {first.value} is only on {where}. It is not lost yet, but it survives only"

@@ -61,8 +61,9 @@ def _held_back(trace: Trace) -> list[str]:
     return [value for note in notes for value in note.data.removeprefix("holds back").split()]
 
 
-def _order(event: Event) -> int:
-    return int(event.data.id)
+def _order(event: Event) -> tuple[int, int]:
+    """A controller that has restarted sends old versions, which the brokers ignore."""
+    return getattr(event.data, "version", 0), event.data.id
 
 
 def twice(trace: Trace) -> list[Any]:

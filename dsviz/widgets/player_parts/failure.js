@@ -37,6 +37,12 @@ export function calloutsAt(player, t) {
   return [...failures, ...errors, ...stalls.filter(({ node }) => !blamed.has(node))];
 }
 
+/** An operation in the lesson's words, or else its verb. dsviz/draw/_emphasis.py does the same. */
+function operationOf(run, row) {
+  const [verb, label] = [run.text(run.ops.f[row]), run.text(run.ops.text[row])];
+  return label.startsWith(verb) ? verb.replaceAll("_", " ") : `“${label}”`;
+}
+
 /** A label for each client that has been waiting too long, or whose last request has timed out. */
 function stallsAt(run, t) {
   const { client, call, end } = run.ops;
@@ -47,10 +53,10 @@ function stallsAt(run, t) {
   }
   const timeouts = run.timeouts
     .filter(({ row, until }) => end[row] <= t && t < until && !waits.has(client[row]) && !run.node(client[row], t).down)
-    .map(({ row }) => ({ node: client[row], text: `${run.text(run.ops.f[row])} timed out`, tone: "slow" }));
+    .map(({ row }) => ({ node: client[row], text: `${operationOf(run, row)} timed out`, tone: "slow" }));
   return [...timeouts, ...[...waits].map(([node, [oldest, ...more]]) => {
     const waited = ms(run.stall < 10 ? t - call[oldest] : Math.round(t - call[oldest])).replace(" ", "\u00a0");
-    const what = more.length ? `${more.length + 1} requests` : run.text(run.ops.f[oldest]);
+    const what = more.length ? `${more.length + 1} requests` : operationOf(run, oldest);
     return { node, text: `${what} stalled for ${more.length ? "up to " : ""}${waited}`, brief: waited, tone: "slow" };
   })];
 }

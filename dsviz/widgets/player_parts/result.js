@@ -6,9 +6,18 @@ import { icon } from "./icons.js";
 import { titleOf } from "./lamps.js";
 import { inLabel } from "./names.js";
 
+const IDLE_MS = 500;
+const MEANINGS = {
+  fails: "The original run does not fail this check.",
+  still_fails: "The original run fails this check too.",
+  model: "This happened because our model leaves something out. The details say what.",
+  too_early: "It is too early to say: something is late or out of reach, but need not be lost.",
+  passes: "The details say what was checked.",
+};
+
 /** The checks that have not failed. Those of the final state cannot be said to hold so far. */
 function summaryOf(verdicts, ended = false, passes = false) {
-  const titles = (waiting) => [...new Set(verdicts.filter(({ final }) => Boolean(final && !ended) === waiting).map(titleOf))].join(" · ");
+  const titles = (waiting) => [...new Set(verdicts.filter(({ final }) => Boolean(final && !ended) === waiting).map((verdict) => `“${titleOf(verdict)}”`))].join(" · ");
   const [now, later] = [titles(false), titles(true)];
   const parts = [now && `${ended ? "Passed" : "Holding so far"}: ${now}`, later && `${passes ? "Passed" : "To be checked"} at the end: ${later}`];
   return parts.filter(Boolean).join(". ");
@@ -21,6 +30,8 @@ export class Result {
     this.player = player;
     this.line = h("div", {});
     this.box = h("div", { class: "ds-result", role: "status", hidden: true }, this.line);
+    this.more = link("Details", () => this.toggleDetails());
+    this.details = h("ul", { class: "ds-details", "aria-label": "Details of this what-if", hidden: true });
     parent.append(this.box);
   }
 
@@ -33,12 +44,15 @@ export class Result {
     const { run, runs, view } = this.player;
     this.box.hidden = !run.verdicts.length && runs.length < 2 && !view.why;
     this.key = null;
+    clearTimeout(this.idle);
     if (view.pending) return;
+    this.details.replaceChildren(...(this.answer?.details ?? []).map((text) => h("li", {}, text)));
+    this.details.hidden ||= !this.answer;
+    if (this.answer?.untried && this.player.live) this.askWhenIdle();
     // The longest sentence sets the height, so that the picture does not move when it appears.
-    const { impact = "", remarks = "" } = this.answer ?? {};
-    const sentences = run.verdicts.filter(({ status }) => status === "violated").map((verdict) => `MM ${impact} Violated${this.asScripted(verdict)}: ${titleOf(verdict)}. ${verdict.sentence} ${remarks} MM`);
+    const sentences = run.verdicts.filter(({ status }) => status === "violated").map((verdict) => `MM The check “${titleOf(verdict)}” failed. ${verdict.sentence} MM`);
     if (run.verdicts.some(({ final }) => final)) sentences.push(`MM ${summaryOf(run.verdicts)} M`);
-    [this.box.dataset.longest] = ["M", ...sentences].sort((a, b) => b.length - a.length);
+    [this.box.dataset.longest] = ["M", ...(this.answer ? [] : sentences)].sort((a, b) => b.length - a.length);
   }
 
   show(t) {
@@ -49,11 +63,13 @@ export class Result {
     if (key === this.key) return;
     this.key = key;
     const why = view.why?.run === active ? view.why : null;
-    this.box.classList.toggle("ds-bad", Boolean(violation) && !why);
+    this.box.classList.toggle("ds-bad", (this.answer?.failed ?? Boolean(violation)) && !why);
     this.box.classList.toggle("ds-answer", Boolean(this.answer));
+    const focused = this.line.contains(document.activeElement) && document.activeElement.textContent;
     if (why) this.line.replaceChildren(h("b", {}, "Why? "), inLabel(run, why.violation || why.origin || why.summary));
-    else if (this.answer) this.line.replaceChildren(...this.whatIf(violation));
+    else if (this.answer) this.line.replaceChildren(...this.whatIf());
     else this.line.replaceChildren(...(violation ? [icon("cross"), ...this.violated(violation)] : this.outlook(ended)));
+    [...this.line.querySelectorAll("button")].find((button) => button.textContent === focused)?.focus({ preventScroll: true });
   }
 
   get storyIsOver() {
@@ -61,12 +77,7 @@ export class Result {
   }
 
   violated(verdict) {
-    return [h("b", {}, `Violated${this.asScripted(verdict)}: ${titleOf(verdict)}. `), verdict.sentence];
-  }
-
-  /** Keeps a reader from taking the script's violation for the effect of their own fault. */
-  asScripted(verdict) {
-    return this.answer?.scripted.includes(verdict.check) ? ", as in the original run" : "";
+    return [h("b", {}, `The check “${titleOf(verdict)}” failed. `), verdict.sentence];
   }
 
   /** The violations that have not happened yet, the next one first. */
@@ -76,11 +87,11 @@ export class Result {
   }
 
   failsLater(verdict) {
-    return [`A check fails later in this run${this.asScripted(verdict)}. `, link("Show me", () => this.goToFailure(verdict))];
+    return ["A check fails later in this run. ", link("Show me", () => this.goToFailure(verdict))];
   }
 
   undecided(verdict) {
-    return [h("b", {}, `Undecided: ${titleOf(verdict)}. `), verdict.sentence];
+    return [h("b", {}, `The check “${titleOf(verdict)}” has no verdict. `), verdict.sentence];
   }
 
   /** What can be said of the original run before any violation. */
@@ -98,22 +109,44 @@ export class Result {
     return holding.length ? [icon(waits ? "clock" : "check"), summaryOf(holding, ended, passes)] : [];
   }
 
-  /** What the users experienced comes first, because a system that does nothing passes most checks. */
-  whatIf(violation) {
-    const { player, coming: [next], answer: { impact, worse, remarks, restart } } = this;
-    const { run: { verdicts }, view, live, active } = player;
-    const unsure = verdicts.find(({ status }) => status === "undecided");
-    const earlier = verdicts.some(({ status }) => status === "violated"); // before the start of a zoom
-    let [mark, said] = [worse ? "clock" : "check", verdicts.length && !earlier ? [worse ? "No check is violated." : "Every check passes."] : []];
-    if (violation) [mark, said] = ["cross", this.violated(violation)];
-    else if (next) [mark, said] = ["error", this.failsLater(next)];
-    else if (unsure) [mark, said] = ["question", this.undecided(unsure)];
+  /** The answer is about the whole run. dsviz/_what_if/answer.py counts its words and its buttons'. */
+  whatIf() {
+    const { player, coming, answer: { shown, check, failed, worse, down, restart, details } } = this;
+    const { run, view, live, active } = player;
+    const next = coming.find((verdict) => verdict === run.verdicts[check]) ?? coming[0];
+    const said = shown.flatMap(({ text, mark, kind }, i) => [
+      i ? text : h("strong", {}, text),
+      mark && h("span", { class: "ds-verdict", "data-kind": kind, title: MEANINGS[kind] }, mark),
+    ]);
     const buttons = [
-      live && restart && link(`Restart ${restart}`, () => this.restart()),
+      next && link("Show me", () => this.goToFailure(next)),
       live && !view.explained[active] && link("Explain", () => player.send({ do: "explain" })),
+      details.length > 0 && this.more,
+      live && restart && link(restart, () => this.restart()), // last, because it arrives later
     ];
-    const parts = [impact && [h("strong", {}, impact)], said, remarks && [remarks], ...buttons.map((button) => button && [button])];
-    return [icon(mark), ...parts.filter((part) => part?.length).flatMap((part) => [...part, " "])];
+    this.more.setAttribute("aria-expanded", String(!this.details.hidden));
+    const sign = failed ? "cross" : { model: "error", too_early: "question" }[shown[0].kind] ?? (worse ? "clock" : "check");
+    return [icon(sign), ...[...said, down, ...buttons].filter(Boolean).flatMap((part) => [part, " "])];
+  }
+
+  toggleDetails() {
+    this.details.hidden = !this.details.hidden;
+    this.more.setAttribute("aria-expanded", String(!this.details.hidden));
+    this.details.scrollIntoView({ block: "nearest" });
+  }
+
+  /** Trying a restart keeps Python busy, so it waits until no further click seems to be coming. */
+  askWhenIdle() {
+    this.idle = setTimeout(() => {
+      const { menu, hooks, root } = this.player;
+      if (!root.isConnected) return;
+      try {
+        if (menu.box.hidden) hooks.send({ do: "try restarts" }, () => {});
+        else this.askWhenIdle();
+      } catch {
+        // Without a kernel there is nothing to offer, and the next click says so.
+      }
+    }, IDLE_MS);
   }
 
   restart() {

@@ -82,7 +82,7 @@ export class PlayerView extends Surroundings {
     this.head = new Head(this, inspector);
     this.legend = new Legend(this, inspector);
     this.foot = new Foot(this, inspector);
-    this.root.append(calm, this.problem, inspector);
+    this.root.append(calm, this.result.details, this.problem, inspector);
     this.setInspecting(remembered("inspect"));
     this.root.addEventListener("keydown", (event) => handleKey(this, event));
   }
@@ -371,6 +371,7 @@ export class PlayerView extends Surroundings {
 
   send(message) {
     if (!this.live) return;
+    clearTimeout(this.result.idle);
     this.pause();
     this.sentAt = this.judgedSince = performance.now();
     const { looking, view: { revision } } = this;
