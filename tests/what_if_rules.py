@@ -73,7 +73,7 @@ def the_story_has_every_fact(future):
     faults = [one for one in run.faults if run.effects(one) and not isinstance(one, Restart)]
     facts = [(one.at, sentence(run.words.fault(one)), "faults of") for one in faults]
     facts += [(e.time, "restart", "restarts") for e in run.trace.select("start") if e.data > 1]
-    facts += [(at, "the leader", "elections") for at, _ in elections(run.trace) if at]
+    facts += [(at, "the leader", "elections") for at, _ in elections(run.trace)[1:] if at]
     for at, words, series in facts:
         time = round(at, 3)
         own = (words in stop["text"] for stop in stops if stop["at"] == time)

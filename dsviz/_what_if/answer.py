@@ -62,7 +62,7 @@ def _of_checks(run: WhatIf) -> Iterator[Change]:
         elif now.status == "undecided" != was.status:
             rank, mark = Rank.UNDECIDED, None
         elif (now.status, was.status) == ("ok", "violated"):
-            text = f"The design is the same, but this run avoids violating “{now.title}”."
+            text = f"This time, the same design avoids violating “{now.title}”."
             rank, mark = Rank.AVOIDED, None
         else:
             continue
@@ -93,7 +93,7 @@ def _explaining_limit(run: WhatIf, changes: list[Change]) -> Limit | None:
     if excused := [run.excuses[number] for number in failed if number in run.excuses]:
         return excused[0]
     for limit in run.limits:
-        if "*" in limit.checks and changes[0].rank < Rank.BETTER:
+        if "*" in limit.checks and changes[0].rank < Rank.AVOIDED:
             return limit
         if not limit.excuses and any(run.is_due_to([limit], number) for number in failed):
             return limit
@@ -134,7 +134,7 @@ def _restartable(run: WhatIf, changes: list[Change]) -> list[str]:
 
 
 def _in_view(run: WhatIf, changes: list[Change], limit: Limit | None, room: int) -> list[Change]:
-    """Return the worst change. If the script has it too, add the worst one that is new."""
+    """Return the worst change. A second sentence relates it to the script's violation."""
     lead = replace(changes[0], mark=_mark(run, changes[0], limit))
     own = next(change for change in changes if change.mark is not Mark.STILL_FAILS)
     own = replace(own, mark=_mark(run, own, limit))
@@ -144,6 +144,8 @@ def _in_view(run: WhatIf, changes: list[Change], limit: Limit | None, room: int)
         title = run.findings[lead.check].title
         brief = replace(lead, text=f"The check “{title}” still fails.", mark=None)
         options = [[lead, own], [brief, own], *options]
+    elif lead.rank > Rank.FAILED or not _own_down(run):  # an outage avoids any violation
+        options[:0] = [[lead, one] for one in changes[1:] if one.rank is Rank.AVOIDED]
     for option in options:
         if sum(len(f"{one.text} {one.mark or ''}".split()) for one in option) <= room:
             return option

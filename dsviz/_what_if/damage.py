@@ -146,7 +146,11 @@ def _of_message(subject: Subject, fault: Fault, hit: Event) -> Moment:
     else:
         text = f"{message} reaches {receiver} {ms(hit.time - hit.sent_at)} after it was sent"
         earlier = run.trace.select("deliver", node=hit.node, since=hit.sent_at, until=hit.time)
-        newer = (e for e in earlier if e.sent_at > hit.sent_at and subject.relevance(e))
+        newer = (
+            e
+            for e in earlier
+            if e.sent_at > hit.sent_at and subject.relevance(e) > (e.peer != hit.peer)
+        )
         if overtaking := max(newer, key=subject.relevance, default=None):
             by = f"{words.message(overtaking.data)} from {words.node(overtaking.peer)}"
             text += f". It was overtaken by {by}"

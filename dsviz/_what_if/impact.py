@@ -29,9 +29,9 @@ class Rank(IntEnum):
     NO_PROGRESS = auto()
     FAILED = auto()  # a request, or a unit of work
     UNDECIDED = auto()
-    AVOIDED = auto()  # the script's violation, which is the point of its player
     DIFFERENT = auto()  # another result, or a repeat, to which no check objects
     DELAYED = auto()
+    AVOIDED = auto()  # the script's violation
     BETTER = auto()  # or at least no worse
     SAME = auto()
     NOISE = auto()  # what any change does to a busy system
@@ -148,8 +148,6 @@ class _Requests:
                 fate = "had an unknown outcome"
             elif status == "info" and all(op.return_ms is not None for op in others):
                 fate = "got no answer in time"
-            elif status == "info" and all(op.return_ms is None for op in others):
-                fate = "got no answer by the end of the run"
             reason = f" ({self.words.value(first.result)})" if first.result is not None else ""
             text = f"{self._request(first)} {fate}{reason}"
             if len(self.now) > _CROWD:

@@ -25,7 +25,9 @@ Route = tuple[str | None, str, str | None]
 def reaction(subject: Subject, faults: Sequence[Fault], until: float) -> list[Moment]:
     """Return the most telling reactions to some faults until `until` ms."""
     found: dict[float, Moment] = {}
-    for find, fault in product((_crashes, _retries, _new_timers, _new_messages), faults):
+    for find, fault in product(
+        (_crashes, _retries, _new_timers, _new_messages, _rare_messages), faults
+    ):
         for moment in find(subject, fault, until) if len(found) < _MOST else ():
             if fault.at <= moment.at <= until:
                 found.setdefault(round(moment.at, 3), moment)
@@ -132,10 +134,25 @@ def _new_messages(subject: Subject, fault: Fault, until: float) -> Iterator[Mome
         if subject.relevance(event) and (event.peer, event.sent_at) not in requests
         if subject.relevance(event) > 1 or kinds[event.data.kind] <= _ROUTINE
     ]
-    told = set()
+    told = {"ok"}  # the subject has a stop for its answer
     for event in sorted(new, key=lambda e: (usual[_route(e)] > 0, kinds[e.data.kind])):
         if event.data.kind not in told:
             told.add(event.data.kind)
+            yield _sends(subject, event, receivers(event, messages))
+
+
+def _rare_messages(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:
+    """Find the rare messages of a busy system, such as a job's restart, that come at a new time."""
+    run = subject.run
+    messages = run.trace.select(MESSAGES)
+    kinds = Counter(event.data.kind for event in messages)
+    usual = {(_route(e), round(e.sent_at, -1)) for e in run.without(fault).select(MESSAGES)}
+    for event in messages:
+        is_new = (
+            fault.at <= event.sent_at and (_route(event), round(event.sent_at, -1)) not in usual
+        )
+        if is_new and 0 < kinds[event.data.kind] < len(messages) / 100 and subject.relevance(event):
+            del kinds[event.data.kind]
             yield _sends(subject, event, receivers(event, messages))
 
 

@@ -224,7 +224,10 @@ class WhatIf:
             rest = tuple(one for one in trace.faults if one not in added or one.at < fault.at)
             if rest == self.script and self.original.findings[number].status != "violated":
                 break
-            then: Verdict = self.check(number, self._past(trace.faults, fault.at))
+            try:
+                then: Verdict = self.check(number, self._past(trace.faults, fault.at))
+            except (LookupError, ValueError):  # it looks for something that has not happened yet
+                break
             if then.status != "violated" or then.check in self.notes.progress:
                 continue
             later = self.check(number, self._run(rest))

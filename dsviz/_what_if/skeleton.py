@@ -65,8 +65,9 @@ def _restarts(run: WhatIf) -> Iterator[Fact]:
 
 
 def _elections(run: WhatIf) -> Iterator[Fact]:
-    for at, id in elections(run.trace):
-        if at > 0:
+    first_fault = min((fault.at for fault in run.faults), default=0.0)
+    for number, (at, id) in enumerate(elections(run.trace)):
+        if at > (0 if number else first_fault):  # an undisturbed first election changes no leader
             node = run.words.node(id)
             yield Moment(at, "New leader", sentence(f"{node} becomes the leader"), (id,)), node
 

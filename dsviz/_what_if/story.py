@@ -7,7 +7,7 @@ from typing import Any
 
 from dsviz._what_if import causes
 from dsviz._what_if.answer import Answer
-from dsviz._what_if.damage import damage
+from dsviz._what_if.damage import damage, hit_by
 from dsviz._what_if.impact import Change, Mark, Rank
 from dsviz._what_if.leaders import elections
 from dsviz._what_if.reaction import reaction
@@ -38,7 +38,8 @@ def story_of(run: WhatIf, answer: Answer, lamps: Sequence[dict[str, Any]]) -> li
             result = result._replace(text=run.words.prose(run.findings[change.check].sentence))
         if change is own and answer.limit:
             result = result._replace(text=f"{result.text} {answer.limit.text}")
-        steps += [*subject.moments(result.at), *_effects(subject, faults, result.at)]
+        steps += [one for one in subject.moments(result.at) if one.at != result.at or not change.op]
+        steps += _effects(subject, faults, result.at)
         results.append(result)
     results = _with_outcome(run, answer, sorted(results))
     end = results[-1].at
@@ -76,8 +77,9 @@ def _violation(
     at = max([seen, *(fault.at for fault in found.faults)])
     if found.faults and at == found.faults[-1].at:  # a loss is final after the failover
         at = next((time for time, _ in elections(run.trace) if time > at), at)
-    text = f"The check “{verdict.title}” fails{'' if is_new else ', as in the original run'}. {why}"
-    return Moment(at, "Violation", text.strip()), found.faults
+    text = f"The check “{verdict.title}” fails{'' if is_new else ', as in the original run'}."
+    what = "" if is_new else change.text  # the answer may have had no room for it
+    return Moment(at, "Violation", " ".join(filter(None, (text, what, why)))), found.faults
 
 
 def _effects(subject: Subject, faults: Sequence[Fault], until: float) -> Iterator[Moment]:
@@ -88,6 +90,11 @@ def _effects(subject: Subject, faults: Sequence[Fault], until: float) -> Iterato
     for fault in faults:
         yield from damage(subject, fault, until)
     yield from reaction(subject, faults, until)
+    for fault in (one for one in run.faults if one not in faults):
+        hit = hit_by(subject, fault, until)
+        if hit and hit.what == "drop" and subject.relevance(hit) == 3:  # it hit the subject too
+            yield from damage(subject, fault, until)[-1:]
+            return
 
 
 def _with_outcome(run: WhatIf, answer: Answer, results: list[Moment]) -> list[Moment]:
@@ -96,7 +103,9 @@ def _with_outcome(run: WhatIf, answer: Answer, results: list[Moment]) -> list[Mo
     unusual = set(elections(run.trace)) - set(elections(run.original.trace))
     if any(at > last.at for at in (*(one.at for one in run.added), *dict(unusual))):
         later = [one.text for one in answer.changes[1:] if one.is_stall and one.text != last.text]
-        text = " ".join(["The run ends.", *later[:1], answer.down]).strip()
+        text = " ".join(
+            ["The run ends.", *(later[:1] or [answer.changes[0].text]), answer.down]
+        ).strip()
         return [*results, Moment(run.trace.duration, "Outcome", text)]
     return [*earlier, last._replace(name="Outcome") if last.name == "Result" else last]
 

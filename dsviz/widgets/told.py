@@ -67,7 +67,7 @@ def answered(future: Future) -> dict[str, Any] | None:
         ],
         "check": lead.check,
         "failed": lead.mark in (Mark.FAILS, Mark.STILL_FAILS),
-        "worse": lead.rank < Rank.BETTER and lead.rank is not Rank.AVOIDED,
+        "worse": lead.rank < Rank.AVOIDED,
         "down": answer.down,
         "details": answer.details,
         "untried": restarts is None and bool(answer.restartable),

@@ -111,11 +111,12 @@ def test_a_what_if_run_says_what_users_saw_and_leads_to_its_failure(saved):
     what_if.inject(Crash("leader", at=100))
     player = saved(what_if)
     said = player.root.locator(".ds-result").inner_text()
-    assert said.index("returned 0") < said.index("A check fails later")
-    assert ("Violated" in said, callouts(player)) == (False, [])
+    assert ("Check fails" in said, callouts(player)) == (True, [])
+    player.button("Details").click()
+    assert "returned 0" in player.root.locator(".ds-details").inner_text()
     player.button("Show me").click()
     assert "read x → 0: stale" in callouts(player)
-    assert "Violated" in player.root.inner_text()
+    assert "Check fails" in player.root.inner_text()
 
 
 def test_the_axis_zooms_to_a_part_of_the_run(saved):

@@ -30,7 +30,7 @@ def test_one_click_tells_the_story_of_a_crash(watch):
         player.page.keyboard.press("Enter")  # Next has the focus
         player.page.wait_for_timeout(100)
         told.append(player.root.locator(".ds-said").inner_text())
-    assert "Reaction. Broker 2 becomes the leader." in told
+    assert any(text.startswith("New leader. Broker 2 becomes the leader.") for text in told)
     assert told[-1].startswith("Outcome. The producer's record m1 took 220 ms")
 
 
@@ -38,6 +38,22 @@ def test_one_click_restarts_the_node_that_progress_needs(watch):
     player = watch(KAFKA, inspect=False)
     crash(player, "c")
     player.wait_for_text("The consumer is still down.")
-    player.button("Restart the consumer").click()
-    player.wait_for_text("Every check passes.")
+    player.button("Restart at 530 ms").click()
+    player.wait_for_text("No check fails")
     assert player.time == 530 < player.duration
+
+
+def test_the_answer_is_short_and_its_details_take_no_room_from_the_picture(watch):
+    player = watch(KAFKA, inspect=False)
+    picture = player.root.locator(".ds-body")
+    height = picture.bounding_box()["height"]
+    for node in ("b1", "b2", "b3"):
+        crash(player, node)
+    player.wait_for_text("Broker 1, broker 2 and broker 3 are still down.")
+    player.wait_for_text("Restart at")
+    assert len(player.root.locator(".ds-result").inner_text().split()) <= 40
+    player.wait_for_text("The run waited", gone=True)
+    player.button("Details").click()
+    player.wait_for_text("The run waited")
+    assert picture.bounding_box()["height"] >= height - 1
+    audit(player.page, ".ds-player", "the details")

@@ -84,7 +84,7 @@ def test_the_decisive_stop(faults, verdicts, shown):
 def test_without_stops_it_shows_the_last_violation_within_its_zoom():
     assert "seed 1 · at 100 ms" in words(scene(TRACE, [STALE, LOST]))
     assert "seed 1 · at 70 ms" in words(scene(TRACE, [STALE, LOST], zoom=(50, 90)))
-    assert "Violated" not in scene(TRACE, [STALE, LOST], zoom=(120, 200)).alt
+    assert "” failed" not in scene(TRACE, [STALE, LOST], zoom=(120, 200)).alt
     assert 100 in key_moments(TRACE, [LOST], 1)
 
 

@@ -1,6 +1,9 @@
 """How a player settles, judges and explains a what-if, whatever the lesson."""
 
+from dataclasses import replace
+
 import pytest
+import what_if_rules as rules
 
 from dsviz import (
     Client,
@@ -36,7 +39,10 @@ text = "A real leader would resend."
 [[repair]]
 checks = ["copied"]
 faults = ["PowerLoss"]
-text = "Lesson 18 repairs this."
+text = "See lesson 18."
+promise = "Lesson 18 repairs this."
+players = { Copies = "fix" }
+withstands = ["PowerLoss"]
 """
 NAMES = """
 [shop]
@@ -92,6 +98,19 @@ def answer(player):
     return player._view["answers"][-1]
 
 
+def lead(player):
+    return answer(player)["shown"][0]
+
+
+def details(player):
+    return " ".join(answer(player)["details"])
+
+
+def offer(player):
+    player._on_message(None, {"do": "try restarts"})
+    return answer(player)["restart"]
+
+
 def story(player):
     return " ".join(text for _, _, text in player.explain())
 
@@ -117,7 +136,7 @@ def test_a_read_from_before_the_fault_stays_and_is_repeated(lesson):
 def test_a_learners_own_scenario_keeps_its_duration():
     player = what_if(own(), Pause("b", at=15, duration=85))
     assert (reads(player), player.trace.duration) == ([60], 100)
-    assert "got no answer" in answer(player)["impact"]
+    assert "got no answer" in lead(player)["text"]
     assert player._view["scripts"][-1].startswith("Player(scenario, seed=0, faults=[Pause(")
 
 
@@ -128,7 +147,7 @@ def test_a_script_does_not_settle(lesson):
 def test_settling_is_bounded(lesson):
     player = what_if(lesson(), Pause("b", at=15, duration=1e9))
     assert player.trace.duration == 160
-    assert "The pause of West has not ended." in answer(player)["remarks"]
+    assert "The pause of West has not ended." in details(player)
     with pytest.raises(DsvizError, match="choose 0 to 1,000 ms"):
         player.inject(Crash("a", at=1001))
 
@@ -147,9 +166,10 @@ def test_the_offered_python_and_the_link_reproduce_the_run(lesson, script):
 def test_a_node_that_is_still_down_is_restarted_with_one_click(lesson):
     player = what_if(lesson(), Crash("b", at=30))
     assert player.verdicts[0].status == "undecided"
-    assert answer(player)["remarks"] == (
-        "West is still down. The run waited 140 ms after the last fault."
-    )
+    assert answer(player)["down"] == "West is still down."
+    assert "The run waited 140 ms after the last fault." in details(player)
+    assert lead(player)["mark"] == "No verdict yet"
+    assert offer(player) == "Restart at 170 ms"
     for _ in range(2):
         player._on_message(None, {"do": "restart"})
     assert player.faults == (Crash("b", at=30), Restart("b", at=170))
@@ -159,7 +179,8 @@ def test_a_node_that_is_still_down_is_restarted_with_one_click(lesson):
 def test_a_limit_of_the_model_is_no_violation(lesson):
     player = what_if(lesson(), Cut("a", "b", at=12, duration=10))
     assert player.verdicts[0].status == "undecided"
-    assert answer(player)["remarks"].endswith("A real leader would resend.")
+    assert details(player).endswith("A real leader would resend.")
+    assert lead(player)["mark"] == "Our model's limit"
 
 
 def test_a_limit_does_not_hide_another_faults_violation(lesson):
@@ -172,7 +193,7 @@ def test_corruption_is_outside_every_lessons_model_but_not_a_learners(lesson):
     garbled = faults.Corrupt(1.0, "b", "c")
     player = what_if(lesson(), garbled)
     assert player.verdicts[0].status == "undecided"
-    assert "checksums" in answer(player)["remarks"]
+    assert "checksums" in details(player)
     assert what_if(own(), garbled).verdicts[0].status == "violated"
 
 
@@ -183,7 +204,7 @@ def test_the_story_names_the_cause_and_the_repair_and_no_bystander(lesson):
     assert "West loses 1 write that it had not synced" in told
     assert "The cause is the power loss of West at 30 ms" in told
     assert "The check also fails without the delay from Ann to East." in told
-    assert told.endswith("Lesson 18 repairs this.")
+    assert told.endswith("See lesson 18.")
     assert [stop["name"] for stop in player._view["stops"][-1]][-1] == "Violation"
 
 
@@ -242,3 +263,84 @@ def test_no_crash_of_one_broker_loses_a_record_with_acks_all():
     crashes = [Crash(broker, at=at) for broker in ("b1", "b2") for at in range(5, 320, 5)]
     runs = (player._runs._what_if((crash,), 1) for crash in crashes)
     assert {run.verdicts[0].status for run in runs} == {"ok"}
+
+
+LOSS = PowerLoss("b", at=30), Restart("b", at=40)
+
+
+def test_damage_that_a_read_has_seen_stays(lesson):
+    player = what_if(lesson(), *LOSS, Crash("b", at=170))
+    assert reads(player) == [140, 270]
+    assert player.verdicts[0].status == "violated"
+    assert lead(player)["text"] == "Ann's write is missing."
+
+
+def test_the_scripts_verdict_is_not_copied(lesson):
+    assert what_if(lesson(*LOSS), Crash("b", at=90)).verdicts[0].status == "violated"
+    assert what_if(lesson(*LOSS), Crash("a", at=5)).verdicts[0].status == "undecided"
+
+
+def test_what_was_only_on_its_way_is_no_earlier_damage(lesson):
+    def arrived(trace):
+        status = "ok" if trace.select("deliver", kind="copy") else "violated"
+        return Verdict("arrived", "undecided" if trace.select("crash") else status, "A copy.")
+
+    added = Delay(20, "a", "b"), Crash("c", at=25)
+    assert Player(lesson(), checks=[arrived], what_if=added).verdicts[0].status == "undecided"
+
+
+def test_resending_does_not_excuse_a_permanent_cut(lesson):
+    player = what_if(lesson(), Cut("a", "b", at=12))
+    assert player.verdicts[0].status == "violated"
+    assert "resend" not in details(player)
+
+
+def test_a_subclass_of_a_fault_is_treated_like_it(lesson):
+    class Backhoe(Cut):
+        pass
+
+    run = Player(lesson())._runs._what_if((Backhoe("a", "b", at=12, duration=10),), 0)
+    assert run.excuses
+    assert run.words.fault_noun(run.added[0]) == "the cut from East to West"
+
+
+def test_a_repair_is_promised_only_for_one_tested_fault(lesson):
+    assert story(what_if(lesson(), *LOSS)).endswith("Lesson 18 repairs this.")
+    both = PowerLoss(("a", "b"), at=30), Restart("b", at=40)
+    assert story(what_if(lesson(), *both)).endswith("See lesson 18.")
+
+
+def test_a_restart_that_changes_nothing_is_not_offered(lesson):
+    player = what_if(lesson(), Crash("a", at=12))
+    assert (answer(player)["down"], offer(player)) == ("East is still down.", "")
+
+
+def test_a_restart_that_reveals_a_loss_is_offered(lesson):
+    player = what_if(lesson(), PowerLoss("b", at=30))
+    assert offer(player)
+    player._on_message(None, {"do": "restart"})
+    assert player.verdicts[0].status == "violated"
+
+
+def test_two_sufficient_causes_are_both_named(lesson):
+    told = story(what_if(lesson(), Cut("a", "b", at=12), *LOSS))
+    assert "at 12 ms and the power loss of West at 30 ms are each enough" in told
+
+
+def test_a_long_series_is_folded_and_not_dropped(lesson):
+    script = [Pause("a", at=at, duration=1) for at in range(30, 50, 4)]
+    told = story(what_if(lesson(*script), Crash("b", at=55)))
+    assert "until 42 ms, 4 faults of the script begin: the pause of East (4 times)." in told
+    assert "East is paused from 46" in told
+
+
+def test_the_sweeps_rules_can_fail(lesson):
+    future = what_if(lesson(), Cut("a", "b", at=12))._second
+    stopped = what_if(lesson(), Crash("a", at=12))._second
+    assert not [found for one in (future, stopped) for rule in rules.RULES for found in rule(one)]
+    true, limit = future._answer, future._what_if.notes.limits[0]
+    wordy = [replace(true.shown[0], text="word " * 40, mark=None)]
+    future._answer = replace(true, changes=wordy, shown=wordy, limit=limit)
+    stopped._answer = replace(stopped._answer, down="")
+    stopped._restarts, stopped._story = [Restart("a", at=150)], stopped._story[1:]
+    assert [rule for rule in rules.RULES if not [*rule(future), *rule(stopped)]] == []

@@ -97,6 +97,10 @@ def no_record_twice(trace: Trace) -> Verdict:
     name, read, again = "no record twice", _last_read(trace), twice(trace)
     if read is None:
         return _unread(name)
+    for op in () if again else trace.history():  # losing the log does not undo a read
+        if op.f == "read" and op.status == "ok" and len(set(op.result)) < len(op.result):
+            text = f"Record {Counter(op.result).most_common()[0][0]} was read more than once."
+            return Verdict(name, "violated", text, op.return_ms, events_of(trace, op.id), (op.id,))
     held = [*found(trace), *_held_back(trace)]
     if not again and len(held) > len(set(held)):
         return Verdict(name, "undecided", "A duplicate is in the log, but cannot be read yet.")

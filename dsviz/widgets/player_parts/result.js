@@ -64,7 +64,7 @@ export class Result {
     this.key = key;
     const why = view.why?.run === active ? view.why : null;
     this.box.classList.toggle("ds-bad", (this.answer?.failed ?? Boolean(violation)) && !why);
-    this.box.classList.toggle("ds-answer", Boolean(this.answer));
+    this.box.classList.toggle("ds-answer", Boolean(this.answer || view.pending));
     const focused = this.line.contains(document.activeElement) && document.activeElement.textContent;
     if (why) this.line.replaceChildren(h("b", {}, "Why? "), inLabel(run, why.violation || why.origin || why.summary));
     else if (this.answer) this.line.replaceChildren(...this.whatIf());
