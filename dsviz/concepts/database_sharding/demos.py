@@ -192,9 +192,9 @@ def lost_writes(trace: Trace) -> int:
     return len(lost(trace))
 
 
-def _switched(trace: Trace) -> list[tuple[float, str]]:
+def _switched(trace: Trace) -> list[tuple[float, int]]:
     """Return when the shard map made s2 the owner."""
-    return [(at, owner) for at, owner in trace.shown("map", "owner") if owner == "s2"][:1]
+    return [(at, 0) for at, owner in trace.shown("map", "owner") if owner == "s2"][:1]
 
 
 _TRANSFERS = (
