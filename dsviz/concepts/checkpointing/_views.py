@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from dsviz.concepts.checkpointing.checks import snapshot, snapshot_is_whole
+from dsviz.concepts.checkpointing.checks import _saves, snapshot, snapshot_is_whole
 from dsviz.sim._figures import WIDTH, Figure, Point, Shape, box, comparison, disc, line, text
 from dsviz.trace import Event, Trace
 
@@ -66,8 +66,10 @@ def total(trace: Trace) -> Views:
         return
     parts = [amount for _, (_, amount) in sorted(snapshot(trace).items())]
     held, there = sum(parts), sum(trace.shown(node, "balance")[0][1] for node in trace.nodes)
-    saves = [event for event in trace.select("state") if event.data.get("saved") is not None]
-    at = max(event.time for event in (*saves, *trace.select("deliver", kind="marker")))
+    ends = [own[-1] for own in _saves(trace).values()]
+    for node in trace.nodes:
+        ends += trace.select("deliver", node=node, kind="marker")[:1]
+    at = max(event.time for event in ends)
     title = "The snapshots' total"
     left, right = (
         (" + ".join(f"${n}" for n in parts), f"${held:,}"),
@@ -82,10 +84,7 @@ def total(trace: Trace) -> Views:
 def timelines(trace: Trace) -> Views:
     """Yield when each account saved, among the messages between them, and then the total."""
     messages = trace.select(("deliver", "drop", "flight"))
-    saves: dict[str, Event] = {}
-    for event in trace.select("state"):
-        if event.data.get("saved") is not None:
-            saves.setdefault(str(event.node), event)
+    saves = {node: own[0] for node, own in _saves(trace).items()}
     moments = [event.time for event in (*saves.values(), *messages)]
     moments = sorted({*moments, *(message.sent_at for message in messages)})
     for now in moments:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from dsviz.check._outages import still_down
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.checkpointing.cluster import LENGTH, TASKS
@@ -28,6 +30,9 @@ def state_fits_position(trace: Trace) -> Verdict:
                 )
     if any(event.data.get("sent", 0) > now["offset"] for event in trace.select("state")):
         said = f"The counter's total always matched its offset, which was last {now['offset']:,}."
+        most = max((offset for _, offset in trace.shown("sink", "offset")), default=0)
+        if most > now["offset"]:
+            said += f" It had reached {most:,} before a crash, and the replay has not caught up."
         return Verdict(name, "ok", said)
     return Verdict(name, "ok", f"All {now['offset']:,} records were counted exactly once.")
 
@@ -59,10 +64,19 @@ CHECKS = (state_fits_position, last_checkpoint_is_there)
 
 def snapshot(trace: Trace) -> dict[str, tuple[float, int]]:
     """Return of each account that took part (when it saved, how much), money under way included."""
-    found: dict[str, tuple[float, int]] = {}
-    for time, _, what, node, _, data, *_ in trace.rows:
-        if what == "state" and data.get("saved") is not None:
-            found[node] = (found.get(node, (time, 0))[0], data["saved"])
+    return {node: (own[0].time, own[-1].data["saved"]) for node, own in _saves(trace).items()}
+
+
+def _saves(trace: Trace) -> dict[str, list[Event]]:
+    """Return the steps of each account's part. After a crash, it would begin another snapshot."""
+    found: dict[str, list[Event]] = {}
+    closed = set()
+    for event in trace.select(("state", "crash")):
+        if event.what == "crash":
+            if event.node in found:
+                closed.add(event.node)
+        elif event.data.get("saved") is not None and event.node not in closed:
+            found.setdefault(str(event.node), []).append(event)
     return found
 
 
@@ -70,19 +84,20 @@ def snapshot(trace: Trace) -> dict[str, tuple[float, int]]:
 def snapshot_is_whole(trace: Trace) -> Verdict:
     """Judge: the snapshot of all accounts holds as much money as there is."""
     name, parts = "the snapshot is whole", snapshot(trace)
-    if len(parts) < len(trace.nodes):
-        return Verdict(name, "undecided", "Some accounts have not recorded their state yet.")
-    markers = trace.select(_MESSAGES, kind="marker")
-    reached = {event.node for event in markers if event.what == "deliver"}
-    if markers and (waiting := [node for node in trace.nodes if node not in reached]):
-        said = f"The snapshot is not complete, because no marker has reached {waiting[0]} yet."
+    if missing := [node for node in trace.nodes if node not in parts]:
+        who = f"{missing[0]} has not" if parts else "no account has"
+        said = f"The snapshot is not complete, because {who} recorded its balance yet."
         return Verdict(name, "undecided", said)
     there = sum(trace.shown(node, "balance")[0][1] for node in trace.nodes)
     held = sum(amount for _, amount in parts.values())
+    markers = trace.select(_MESSAGES, kind="marker")
+    reached = {event.node for event in markers if event.what == "deliver"}
+    waiting = [node for node in trace.nodes if node not in reached]
+    if markers and waiting and held <= there:  # channel state can only add money
+        said = f"The snapshot is not complete, because no marker has reached {waiting[0]} yet."
+        return Verdict(name, "undecided", said)
     if held == there:
         return Verdict(name, "ok", f"The snapshot adds up to the correct total, {held:,}.")
-    if lost := _lost_in_a_crash(trace):
-        return Verdict(name, "undecided", f"The snapshot adds up to {held:,}, but {lost}.")
     said, events = f"The snapshot adds up to {held:,} instead of {there:,}", list[int]()
     at = max(at for at, _ in parts.values())
     payments: dict[int, Event] = {}
@@ -100,23 +115,43 @@ def snapshot_is_whole(trace: Trace) -> Verdict:
     return Verdict(name, "violated", f"{said}.", at, tuple(events), tag=tag)
 
 
-def _lost_in_a_crash(trace: Trace) -> str:
-    """Say what a restarted account has lost, which is no fault of the snapshot."""
-    for start in trace.select("start")[len(trace.nodes) :]:
-        if sum(e.time < start.time for e in trace.select("state", node=start.node)) > 1:
-            return f"{start.node} lost what it had in memory when it crashed"
-        for drop in trace.select("drop", node=start.node, kind="money", until=start.time):
-            if drop.reason == "node down":
-                return f"{start.node} missed a payment while it was down"
-    return ""
+@labeled("money is conserved")
+def _money_is_conserved(trace: Trace) -> Verdict:
+    """Check the accounts themselves, which can lose money although the snapshot is right."""
+    name = "money is conserved"
+    if found := [*_bad_payments(trace), *_lost_balances(trace)]:
+        event, said = min(found, key=lambda one: one[0].time)
+        return Verdict(name, "violated", said, event.time, (event.seq,))
+    return Verdict(name, "ok", "No payment was lost or duplicated, and no balance was reset.")
+
+
+def _bad_payments(trace: Trace) -> Iterator[tuple[Event, str]]:
+    copies: dict[int, list[Event]] = {}
+    for event in trace.select(_MESSAGES, kind="money"):
+        copies.setdefault(event.data.id, []).append(event)
+    for same in copies.values():
+        last, received = same[-1], [event for event in same if event.what == "deliver"]
+        payment = f"The ${last.data.amount} that {last.peer} sent at {last.sent_at:,.0f} ms"
+        if received[1:]:
+            yield received[1], f"{payment} was credited to {last.node} more than once."
+        elif all(event.what == "drop" for event in same):
+            yield last, f"{payment} never reached {last.node} and is lost."
+
+
+def _lost_balances(trace: Trace) -> Iterator[tuple[Event, str]]:
+    balances: dict[str | None, list[int]] = {}
+    for event in trace.select(("state", "start")):
+        own = balances.setdefault(event.node, [])
+        if event.what == "state" and "balance" in event.data:
+            own.append(event.data["balance"])
+        elif event.what == "start" and own and own[-1] != own[0]:
+            yield event, f"{event.node} restarted with ${own[0]} instead of the ${own[-1]} it had."
 
 
 def _crosses(trace: Trace, row: Event) -> str:
     """Say how a payment crosses the cut, empty when it does not or is saved as channel state."""
-    sender, receiver = (
-        [e for e in trace.select("state", node=node) if e.data.get("saved") is not None]
-        for node in (row.peer, row.node)
-    )
+    saves = _saves(trace)
+    sender, receiver = saves[row.data.src], saves[row.data.dst]
     # Times are not enough, because an account can pay and save in the same instant.
     place = {event.seq: number for number, event in enumerate(trace)}
     paid = place[row.cause] < place[sender[0].seq]
@@ -138,13 +173,39 @@ def counted_once(trace: Trace) -> Verdict:
     word = max(counts, key=counts.get, default="")
     if counts.get(word, 0) > LENGTH:
         if total(trace) <= 2 * LENGTH:  # a missing word hides the duplicate
-            said += f" It counted “{word}” {counts[word]} times instead of {LENGTH}."
+            said = f"The job counted “{word}” {counts[word]} times instead of {LENGTH}."
         return Verdict(name, "violated", said, at)
     if total(trace) == 2 * LENGTH:
         return Verdict(name, "ok", said)
     if reason := _unfinished(trace):
-        return Verdict(name, "undecided", f"{said} {reason[0].upper()}{reason[1:]}.")
+        if damage := _bad_checkpoint(trace):
+            event, said = damage
+            return Verdict(name, "violated", said, event.time, (event.seq,))
+        said = f"Only {total(trace)} of {2 * LENGTH} words are counted so far: {reason}."
+        return Verdict(name, "undecided", said)
     return Verdict(name, "violated", said, at)
+
+
+def _bad_checkpoint(trace: Trace) -> tuple[Event, str] | None:
+    """Return when and how a wrong checkpoint was stored, if the job cannot finish without it."""
+    stored = next(iter(trace.select("synced", node="coord")), None)
+    if stored is None:
+        return None
+    snapshots = trace.select("deliver", kind="snapshot", until=stored.time)
+    parts = {event.peer: event.data.state for event in snapshots}
+    failures = trace.select(("crash", "start"), since=stored.time)
+    recovers = any(event.node in TASKS or event.what == "start" for event in failures)
+    records = trace.select(_MESSAGES, node="count", kind="record")
+    for source, word in {event.data.src: event.data.word for event in records}.items():
+        counted, offset = parts["count"].get(word, 0), parts[source]
+        has_gap = counted < offset and any(e.what == "drop" and e.peer == source for e in records)
+        if counted != offset and (recovers or has_gap):
+            said = f"The checkpoint's count of “{word}” is {counted} at offset {offset}"
+            said += f", so every recovery counts too {'many' if counted > offset else 'few'}."
+            if has_gap:
+                said += f" A record from {trace._name(source)} did not reach the counter."
+            return stored, said
+    return None
 
 
 def _unfinished(trace: Trace) -> str:

@@ -58,9 +58,13 @@ def _processed(trace: Trace) -> Iterator[tuple[float, Hashable]]:
     """Yield (ms, record) for the work of a what-if."""
     if "count" in trace.nodes:  # the pipeline's records have no offsets, so replays do not show
         seen: set[tuple[str, int]] = set()
+        kept = trace.shown("sink", "counts")[-1][1]  # a recovery can undo work
         for at, counts in trace.shown("sink", "counts"):
-            records = {(w, n) for w, count in counts.items() for n in range(min(count, LENGTH))}
-            yield from ((at, record) for record in sorted(records - seen))
+            records = {
+                (w, n) for w, count in counts.items() for n in range(min(count, kept.get(w, 0)))
+            }
+            # A count beyond the log's length is a repeat.
+            yield from ((at, (word, n % LENGTH)) for word, n in sorted(records - seen))
             seen |= records
         return
     before = began = None
