@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import cache, partial
 from textwrap import fill
 from typing import Any
@@ -126,8 +127,11 @@ def _latest_write_wins(trace: Trace) -> Verdict:
     writes = [op for op in trace.history() if op.f == "write"]
     done = [op for op in writes if op.status == "ok"]
     held = set(_held(trace).values())
+    if done and (crash := _erased(trace).get(done[-1].id)):
+        return replace(_lost_in(trace, name, done[-1], crash), label=label)
     if len(held) != 1 or not done:
-        return Verdict(name, "undecided", "No write has won yet.", label=label)
+        text = "The replicas have not agreed on an acknowledged write yet."
+        return Verdict(name, "undecided", text, label=label)
     last, kept = done[-1], held.pop()
     winner = next((op for op in writes if op.value == kept), None)
     # A write that had not ended when the last one began may count as the later one.
@@ -135,13 +139,10 @@ def _latest_write_wins(trace: Trace) -> Verdict:
         return Verdict(
             name, "ok", "The replicas kept the most recent write.", label=label, _final=True
         )
-    if erased := _why_erased(trace, last):
-        return Verdict(name, "undecided", erased, label=label)
+    if not _informed(trace, last):
+        text = f"No running replica has received {_noun(trace, last)}."
+        return Verdict(name, "undecided", text, label=label)
     text = f"{trace._name(last.process)} wrote {last.value} last, but the replicas kept {kept}."
-    # After a restart, a token can block the reads.
-    reads = [op for op in trace.history() if op.f == "read" and op.status == "ok"]
-    if not reads or reads[-1].invoked < last.invoked or reads[-1].result == last.value:
-        return Verdict(name, "undecided", f"{text} No read has shown that yet.", label=label)
     arrival = _arrival(trace, last)
     if winner and arrival.node not in _informed(trace, winner, arrival):
         text += f" {trace._name(arrival.node)} did not have {kept} when it chose the timestamp."
@@ -156,27 +157,63 @@ def _why_unjudged(trace: Trace, changes: list[Operation], reads: list[Operation]
         if op.status != "ok":
             return f"{_noun(trace, op)} got no answer, so it may not have happened."
     if not reads or reads[-1].status != "ok":
-        erased = next(filter(None, (_why_erased(trace, op) for op in reversed(changes))), "")
-        return f"Nobody could read the cart at the end. {erased}".strip()
+        return "Nobody could read the cart at the end."
     return next(filter(None, (_why_unseen(trace, op, reads[-1]) for op in changes)), "")
+
+
+def _undone(trace: Trace, name: str, change: Operation, seen: str) -> Verdict | None:
+    """Return a violation if the cart has lost a change. `seen` is for a read that showed it."""
+    history, item, is_add = trace.history(), change.value, change.f == "add"
+    # An unanswered opposite change may have arrived later, and then it rightly wins.
+    unsure = [op for op in history if op.value == item and op.f != change.f and op.status != "ok"]
+    if change.status != "ok" or unsure:
+        return None
+    tag = f"{item} lost" if is_add else f"{item} is back"
+    violated = partial(Verdict, name, "violated", tag=tag, _final=True)
+    crash = _erased(trace).get(change.id)
+    for read in history:
+        if (read.f, read.status) == ("read", "ok") and not _reflects(read.result, change):
+            arrival = _arrival(trace, read)
+            if arrival.node in _informed(trace, change, arrival):
+                return violated(seen, read.return_ms, (), (change.id, read.id))
+            if crash and crash.seq < arrival.seq:
+                return _lost_in(trace, name, change, crash)
+    carts = set(_held(trace).values())
+    if crash and any(item in cart for cart in carts) != is_add:
+        return _lost_in(trace, name, change, crash)
+    if len(carts) == 1 and not _reflects(carts.pop(), change) and _informed(trace, change):
+        cart = f"a cart {'without' if is_add else 'with'} the {item}"
+        text = f"{_noun(trace, change)} was acknowledged, but the replicas have agreed on {cart}."
+        at = max(trace.shown(site, "holds")[-1][0] for site in _held(trace))
+        return violated(text, max(at, change.return_ms or 0.0), (), (change.id,))
+    return None
+
+
+def _changes_kept(trace: Trace) -> Verdict:
+    """Audit that no crash has taken the last copy of an acknowledged change."""
+    name, erased = "acknowledged changes survive crashes", _erased(trace)
+    for op in reversed(trace.history()):
+        if op.id in erased:
+            return _lost_in(trace, name, op, erased[op.id])
+    return Verdict(name, "ok", "No crash erased the last copy of an acknowledged change.")
 
 
 def _stays_removed(trace: Trace) -> Verdict:
     """Check that the last read has no removed item, in a run that never adds one again."""
-    verdict, history = partial(Verdict, "removed items stay removed", _final=True), trace.history()
+    name = "removed items stay removed"
+    verdict, history = partial(Verdict, name, _final=True), trace.history()
     reads = [op for op in history if op.f == "read"]
     removal = next((op for op in history if op.f == "remove"), None)
     if removal is None:
         return verdict("undecided", "Alice has not removed anything.")
+    item = removal.value
+    text = f"{removal.process} removed the {item}, but Bob still sees it."
+    if damage := _undone(trace, name, removal, text):
+        return damage
     # An unanswered addition may arrive after the removal, and then it rightly stays.
     unsure = [op for op in history if op.value == removal.value and op.status != "ok"]
     if why := _why_unjudged(trace, [*unsure, removal], reads):
         return verdict("undecided", why)
-    read, item = reads[-1], removal.value
-    if item in read.result:
-        text = f"{removal.process} removed the {item}, but {read.process} still sees it."
-        tag = f"{item} is back"
-        return verdict("violated", text, read.return_ms, (), (removal.id, read.id), tag=tag)
     if keepers := [trace._name(site) for site, cart in _held(trace).items() if item in cart]:
         text = f"Bob's last read had no {item}, but it is still in the cart in {joined(keepers)}."
         return verdict("undecided", text)
@@ -250,15 +287,52 @@ def _informed(trace: Trace, change: Operation, before: Event | None = None) -> s
     return set(since)
 
 
-def _why_erased(trace: Trace, change: Operation) -> str:
-    """Return a sentence if a crash has taken every copy of an acknowledged change, or else ""."""
-    if _informed(trace, change):
-        return ""
-    origin = _arrival(trace, change).node
-    return (
-        f"{trace._name(origin)} acknowledged {_noun(trace, change)}, but every replica that had it "
-        "has crashed. Our replicas have no disks, so a restart cannot bring it back."
+def _reflects(held: Any, change: Operation) -> bool:
+    """Return whether a value, a cart or a list of siblings shows the effect of a change."""
+    values = held if isinstance(held, tuple | list) else (held,)
+    return (change.value in values) != (change.f == "remove")
+
+
+def _erased(trace: Trace) -> dict[int, Event]:
+    """Return the crash that took the last copy of an acknowledged change, by the change's id."""
+    if not any(event.node in SITES for event in trace.select("crash")):
+        return {}
+    changes = {op.id: op for op in trace.history() if op.f in _NOUNS and op.status == "ok"}
+    requests = {_arrival(trace, op).data.id: op.id for op in changes.values()}
+    # For each replica, the changes that it has known since each time.
+    known: dict[str | None, list[tuple[float, set[int]]]] = {site: [(0.0, set())] for site in SITES}
+    crashes: dict[int, Event] = {}
+    # Gossip that is still in flight at the end is a copy too.
+    for event in trace.select(("deliver", "flight", "crash")):
+        if event.node not in known:
+            continue
+        ids = known[event.node][-1][1]
+        if event.what == "crash":
+            crashes |= dict.fromkeys(ids, event)
+            ids = set()
+        elif event.data.id in requests:
+            ids = ids | {requests[event.data.id]}
+        elif event.data.kind in ("state", "copy"):
+            ids = ids | next(had for at, had in reversed(known[event.peer]) if at <= event.sent_at)
+        known[event.node].append((event.time, ids))
+    kept = {id for steps in known.values() for id in steps[-1][1]}
+    return {id: e for id, e in crashes.items() if id not in kept and _had(trace, changes[id], e)}
+
+
+def _had(trace: Trace, change: Operation, crash: Event) -> bool:
+    """Return whether a replica crashed with a change that nothing had overwritten yet."""
+    held, site = _held(trace, math.nextafter(crash.time, 0)), str(crash.node)
+    return site not in held or _reflects(held[site], change)
+
+
+def _lost_in(trace: Trace, name: str, change: Operation, crash: Event) -> Verdict:
+    origin = trace._name(_arrival(trace, change).node)
+    text = (
+        f"{origin} acknowledged {_noun(trace, change)}, but every replica that had it has crashed, "
+        f"so it is lost. The last copy was in {trace._name(crash.node)}."
     )
+    at = max(crash.time, change.return_ms or 0.0)
+    return Verdict(name, "violated", text, at, (), (change.id,), tag="change lost", _final=True)
 
 
 def _why_unseen(trace: Trace, change: Operation, read: Operation) -> str:
@@ -266,7 +340,9 @@ def _why_unseen(trace: Trace, change: Operation, read: Operation) -> str:
     arrival = _arrival(trace, read)
     if arrival.node in _informed(trace, change, arrival):
         return ""
-    return _why_erased(trace, change) or (
+    if change.id in _erased(trace):
+        return f"A crash erased {_noun(trace, change)}, so the cart cannot show how it merges."
+    return (
         f"{_noun(trace, change)} had not reached {trace._name(arrival.node)} when "
         f"{trace._name(read.process)} read the {read.key} there."
     )

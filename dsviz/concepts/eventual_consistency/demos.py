@@ -20,6 +20,7 @@ from dsviz.concepts.eventual_consistency.checks import (
     _informed,
     _latest_write_wins,
     _stays_removed,
+    _undone,
     _why_unjudged,
 )
 from dsviz.concepts.eventual_consistency.cluster import SITES
@@ -54,7 +55,10 @@ class _ConvergedAtEnd(Converged):
         heard = {(e.peer, e.node) for e in trace.select("deliver") if e.sent_at > changed}
         if any({(x, y), (y, x)} <= heard and held[x] != held[y] for x in held for y in held):
             return replace(verdict, sentence=f"{each}, although they have exchanged gossip.")
-        text = f"{each}. Gossip has not passed both ways between them since the last change."
+        text = (
+            f"The replicas still differ: {each}. "
+            "Gossip has not passed both ways between them since the last change."
+        )
         return Verdict(self.name, "undecided", text)
 
 
@@ -192,30 +196,32 @@ def write_then_read(kind: type[Peer]) -> Scenario:
 
 def _both_changes_survive(trace: Trace) -> Verdict:
     """Check that Bob ends up with what he added, and without the removed bread."""
-    verdict, history = partial(Verdict, "both changes survive", _final=True), trace.history()
+    name = "both changes survive"
+    verdict, history = partial(Verdict, name, _final=True), trace.history()
     reads = [op for op in history if op.f == "read"]
     changes = {(op.process, op.f, op.value): op for op in history if op.f != "read"}
     keys = [("Bob", "add", "milk"), ("Alice", "remove", "milk"), ("Alice", "remove", "bread")]
-    if not all(key in changes for key in keys):
+    milk, removal, bread = map(changes.get, keys)
+    eggs = changes.get(("Bob", "add", "eggs"))
+    lasting = [
+        (eggs, "Bob added eggs and nobody removed them, but they are not in his cart."),
+        (milk, "Bob added milk, but it is not in his cart."),
+        (bread, "Bob sees the bread that was removed."),
+    ]
+    if milk and removal and milk.status == removal.status == "ok":
+        arrival = _arrival(trace, removal)
+        if arrival.node in _informed(trace, milk, arrival):  # so it was meant for Bob's milk too
+            lasting = [(op, text) for op, text in lasting if op is not milk]
+    for op, text in lasting:
+        if op and (damage := _undone(trace, name, op, text)):
+            return damage
+    if not (milk and removal and bread):
         return verdict("undecided", "Some of the shoppers' changes have not been made.")
-    milk, removal, bread = (changes[key] for key in keys)
-    # An unanswered addition may arrive after the removal, and then it rightly stays.
     unsure = [op for op in changes.values() if op.status != "ok"]
-    eggs = [op for op in changes.values() if op.value == "eggs"]
-    if why := _why_unjudged(trace, [*unsure, milk, removal, bread, *eggs], reads):
+    judged = [*unsure, milk, removal, bread, *([eggs] if eggs else [])]
+    if why := _why_unjudged(trace, judged, reads):
         return verdict("undecided", why)
-    cart, at, arrival = reads[-1].result, reads[-1].return_ms, _arrival(trace, removal)
-    if eggs and "eggs" not in cart:
-        text = "Bob added eggs and nobody removed them, but they are not in his cart."
-        return verdict("violated", text, at, (), (eggs[0].id, reads[-1].id), tag="eggs lost")
-    is_concurrent = arrival.node not in _informed(trace, milk, arrival)
-    if "milk" not in cart and is_concurrent:
-        text = "Bob added milk, but it is not in his cart."
-        return verdict("violated", text, at, (), (milk.id, reads[-1].id), tag="milk lost")
-    if "bread" in cart:
-        text = "Bob sees the bread that was removed."
-        return verdict("violated", text, at, (), (bread.id, reads[-1].id), tag="bread is back")
-    if "milk" not in cart:
+    if "milk" not in reads[-1].result:
         return verdict("ok", "Alice removed the milk after Bob's addition had reached Atlanta.")
     return verdict("ok", "Bob's milk is in the cart, and the bread is gone.")
 
