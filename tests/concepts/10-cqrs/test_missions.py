@@ -35,7 +35,8 @@ class TestMissions(MissionTests):
             self.achieved({"publishing": "publish first", "idempotent": False}, [duplicate]) == []
         )
         down = [Crash("read_model", at=50)]
-        assert self.achieved({"publishing": "commit first"}, down) == []
+        assert self.achieved({"publishing": "outbox"}, down) == []
+        assert self.achieved({"publishing": "commit first"}, down) == [0]  # nothing resends
         unanswered = [Crash("service", at=50)]
         play = {"poll_ms": 200, "lookups_go_to": "service"}
         run = self.start(play)[0].player.scenario.run(0, unanswered)
