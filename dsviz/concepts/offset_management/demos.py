@@ -21,12 +21,13 @@ from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
-from dsviz.trace import Trace
+from dsviz.trace import Event, Trace
 from dsviz.views import Table
 
 CRASHES = Schedule(("Crash",), (1, 1), ("c",), until=0.3)
 _BUSY_ARRIVALS = range(4, 4001, 4)
 _ATTEMPTS = 3  # after which the lesson gives up on a record
+_LISTED = 4  # of more records than this, a verdict names only the first
 _named = Cast(__file__, "lesson")
 
 
@@ -39,11 +40,13 @@ def _delivered(trace: Trace, *kinds: str) -> list[tuple[float, int, int]]:
     return list(first.values())
 
 
-def _writes(trace: Trace) -> list[tuple[float, int]]:
-    return [(at, offset) for at, _, offset in _delivered(trace, "write")]
+def _writes(trace: Trace) -> list[tuple[float, str]]:
+    return [(at, f"m{offset}") for at, _, offset in _delivered(trace, "write")]
 
 
 def _names(offsets: Sequence[int]) -> str:
+    if len(offsets) > _LISTED:
+        return f"m{offsets[0]} and {len(offsets) - 1:,} more records"
     return ", ".join(f"m{offset}" for offset in offsets)
 
 
@@ -58,11 +61,81 @@ def _unfinished(trace: Trace, end: int) -> list[int]:
     return [offset for offset in _unhandled(trace, end) if offset not in sent]
 
 
-def _lost_writes(trace: Trace) -> str:
-    """Return a sentence on the records that only a dropped write keeps out of the database."""
-    dropped = {event.data.offset for event in trace.select("drop", kind="write")}
-    lost = _names(sorted(dropped - set(processed(trace))))
-    return lost and f"The consumer processed {lost}, but the database never received that work."
+def _erased(trace: Trace, node: str) -> Iterator[Event]:
+    """Yield the deliveries that a node had not synced when it lost power."""
+    unsynced: list[Event] = []
+    failed: list[Event] = []
+    for event in trace.select(("deliver", "write", "synced", "disk error", "undone"), node=node):
+        if event.what == "deliver":
+            delivery = event
+        elif event.what == "write":
+            unsynced.append(delivery)
+        elif event.what == "synced":
+            del unsynced[: event.data]
+        elif event.what == "disk error":
+            failed, unsynced = failed + unsynced[:1], unsynced[1:]
+        else:
+            yield from failed + unsynced
+            failed, unsynced = [], []
+
+
+def _missing(trace: Trace, node: str, kind: str) -> list[Event]:
+    """Return the last message of each record that is neither stored nor still on its way."""
+    # The consumer resends a dropped dead letter, but not a dropped write.
+    gone = [*trace.select("drop", node, "write"), *_erased(trace, node)]
+    erased = {event.data.id for event in gone if event.what == "deliver"}
+    copies = trace.select(("deliver", "flight"), node, kind)
+    kept = {event.data.offset for event in copies if event.data.id not in erased}
+    last = {event.data.offset: event for event in sorted(gone, key=lambda event: event.seq)}
+    return [last[offset] for offset in sorted(last.keys() - kept)]
+
+
+def _moved_past(trace: Trace, offset: int) -> tuple[float, int] | None:
+    """Return (time, event) since which a restart would not fetch a record again."""
+    since: tuple[float, int] | None = None
+    last = 0.0
+    for event in trace.select("deliver"):
+        if event.data.kind in ("commit", "reset"):
+            last = event.time
+            since = (since or (last, event.seq)) if event.data.offset > offset else None
+    has_expired = trace.select("timer", node="gc", since=last)
+    is_running = "c" not in still_down(trace) and _started(trace) <= last
+    return since if is_running or not has_expired else None  # or else the reset policy decides
+
+
+def _verdict_on_missing(trace: Trace, name: str, missing: list[Event], place: str) -> Verdict:
+    """Tell the records that the group has left behind from those that a restart would repeat."""
+    if not missing:
+        return Verdict(name, "ok", f"Nothing that the consumer sent to {place} was lost.")
+    lost = [event for event in missing if _moved_past(trace, event.data.offset)]
+    first, offsets = (lost or missing)[0], [event.data.offset for event in lost or missing]
+    if not (moved := _moved_past(trace, offsets[0])):
+        said = f"The consumer finished {_names(offsets)}, but {place} does not have that work."
+        return Verdict(name, "undecided", f"{said} A restarted consumer may still repeat it.")
+    at, event = max(moved, (first.time, first.seq))
+    fate = "never received"
+    if first.what == "deliver":
+        undone = trace.select("undone", node=first.node, since=first.time)[0]
+        at, event = max(moved, (undone.time, undone.seq))
+    if any(one.what == "deliver" for one in lost):
+        fate = "did not keep"
+    said = f"The consumer's offset moved past {_names(offsets)}, which {place} {fate},"
+    said += " so that work is lost."
+    cells = tuple((pictures.ROW, one) for one in offsets)
+    tag = f"{_names(offsets) if len(offsets) <= 3 else f'{len(offsets)} records'} lost"
+    events = tuple(sorted({first.seq, event}))
+    return Verdict(name, "violated", said, at, events, entries=cells, tag=tag)
+
+
+def _writes_kept(trace: Trace, name: str = "no write is lost") -> Verdict:
+    """Check that the database has every record that the consumer has processed."""
+    return _verdict_on_missing(trace, name, _missing(trace, "db", "write"), "the database")
+
+
+def _dead_letters_kept(trace: Trace) -> Verdict:
+    """Check that the broker still has every dead letter that it has acknowledged."""
+    missing = _missing(trace, "b1", "dead_letter")
+    return _verdict_on_missing(trace, "no dead letter is lost", missing, "the dead-letter queue")
 
 
 def _passed(trace: Trace) -> str:
@@ -112,13 +185,15 @@ def nothing_is_skipped(trace: Trace) -> Verdict:
         cells = tuple((pictures.ROW, one) for one in gone)
         tag = f"{_names(gone) if len(gone) <= 3 else f'{len(gone)} records'} skipped"
         return Verdict(name, "violated", said, at, (event,), entries=cells, tag=tag)
-    if said := _lost_writes(trace) or _passed(trace):
+    if not (writes := _writes_kept(trace, name)).ok:
+        return writes
+    if said := _passed(trace):
         return Verdict(name, "undecided", said)
     return Verdict(name, "ok", "No record was skipped.")
 
 
 def no_duplicates(trace: Trace) -> Verdict:
-    """Check that no record is processed twice."""
+    """Check that no record is written to the database twice."""
     name, seen = "no duplicates", set[int]()
     for at, event, offset in _delivered(trace, "write"):
         if offset in seen:
@@ -126,22 +201,22 @@ def no_duplicates(trace: Trace) -> Verdict:
             cell, tag = (("db", offset),), f"m{offset} processed twice"
             return Verdict(name, "violated", said, at, (event,), entries=cell, tag=tag)
         seen.add(offset)
-    return Verdict(name, "ok", "No record was processed twice.")
+    return Verdict(name, "ok", "No record was written to the database twice.")
 
 
 def catches_up(trace: Trace) -> Verdict:
     """Check that every record of the backlog is processed or dead-lettered in the end."""
     name = "the consumer catches up"
-    if left := _unhandled(trace, Broker.backlog):
-        said = f"Still unprocessed: {_names(left)}."
-        if _is_blocked(trace):
-            return Verdict(name, "violated", said, trace.duration)
-        if still_down(trace) or unhealed(trace) or _lost_writes(trace):
-            stuck = _unfinished(trace, Broker.backlog)
-            said = f"Not processed yet: {_names(stuck)}." if stuck else ""
-            said = f"{_lost_writes(trace)} {said}".strip() or "A write is still on its way."
-            return Verdict(name, "undecided", said)
+    writes, left = _writes_kept(trace, name), _unfinished(trace, Broker.backlog)
+    if left and (_is_blocked(trace) or not (still_down(trace) or unhealed(trace))):
+        said = f"The consumer has still not processed {_names(left)}."
         return Verdict(name, "violated", said, trace.duration)
+    if not writes.ok:
+        return writes
+    if left:
+        return Verdict(name, "undecided", f"The consumer has not processed {_names(left)} yet.")
+    if late := _unhandled(trace, Broker.backlog):
+        return Verdict(name, "undecided", f"The database has not received {_names(late)} yet.")
     return Verdict(name, "ok", "Every record was processed or dead-lettered.")
 
 
