@@ -52,13 +52,13 @@ def _of_checks(run: WhatIf) -> Iterator[Change]:
     """Yield what the checks have found, each in the first sentence of its verdict."""
     for number, (now, was) in enumerate(zip(run.findings, run.original.findings, strict=True)):
         text = re.split(r"(?<=\.) ", run.words.prose(now.sentence))[0]
-        is_late = now.check in run.notes.progress
         if now.status == was.status == "violated":
-            rank, mark = Rank.NO_PROGRESS if is_late else Rank.SCRIPTED_DAMAGE, Mark.STILL_FAILS
+            is_same = run.words.prose(was.sentence).startswith(text)
+            rank, mark = Rank.SAME_DAMAGE if is_same else Rank.OTHER_DAMAGE, Mark.STILL_FAILS
         elif now.status == "violated":
-            rank, mark = Rank.NO_PROGRESS if is_late else Rank.DAMAGE, Mark.FAILS
+            rank, mark = Rank.DAMAGE, Mark.FAILS
         elif number in run.excuses:
-            rank, mark = Rank.NO_PROGRESS if is_late else Rank.EXCUSED_DAMAGE, Mark.MODEL
+            rank, mark = Rank.EXCUSED_DAMAGE, Mark.MODEL
         elif now.status == "undecided" != was.status:
             rank, mark = Rank.UNDECIDED, None
         elif (now.status, was.status) == ("ok", "violated"):
@@ -66,6 +66,8 @@ def _of_checks(run: WhatIf) -> Iterator[Change]:
             rank, mark = Rank.AVOIDED, None
         else:
             continue
+        if mark and now.check in run.notes.progress:
+            rank = Rank.NO_PROGRESS
         yield Change(text, run.trace.duration, rank, check=number, mark=mark)
 
 
@@ -143,8 +145,9 @@ def _in_view(run: WhatIf, changes: list[Change], limit: Limit | None, room: int)
     if lead.mark is Mark.STILL_FAILS and lead.check is not None and own.rank < Rank.SAME:
         title = run.findings[lead.check].title
         brief = replace(lead, text=f"The check “{title}” still fails.", mark=None)
-        options = [[lead, own], [brief, own], *options]
-    elif lead.rank > Rank.FAILED or not _own_down(run):  # an outage avoids any violation
+        is_known = lead.rank is Rank.SAME_DAMAGE and lead.check < len(run.checks)
+        options[:0] = [[lead, own], [brief if is_known else lead, own]]
+    elif lead.rank > Rank.FAILED or not (limit or _own_down(run)):  # an outage avoids any violation
         options[:0] = [[lead, one] for one in changes[1:] if one.rank is Rank.AVOIDED]
     for option in options:
         if sum(len(f"{one.text} {one.mark or ''}".split()) for one in option) <= room:
@@ -174,7 +177,7 @@ def _details(run: WhatIf, changes: list[Change], shown: list[Change]) -> Iterato
         if number in run.excuses:
             state = "failed only because of a limit of our model"
         elif now.status == was.status == "violated":
-            state = "failed, as in the original run"
+            state = "failed, and does in the original run too"
         yield f"The check “{now.title}” {state}. {run.words.prose(now.sentence)}"
     if any(change.is_stall for change in changes):
         for fault in unhealed(run.trace):

@@ -14,6 +14,7 @@ from dsviz._what_if.run import WhatIf
 from dsviz._what_if.words import is_read, ms, sentence
 from dsviz.check.causes import _answer
 from dsviz.draw.text import counted
+from dsviz.sim.faults import Restart
 from dsviz.trace import Operation, Trace
 
 _CROWD = 30  # with more requests than this, some take longer after any change
@@ -24,8 +25,9 @@ class Rank(IntEnum):
     """How bad a change is, the worst first."""
 
     DAMAGE = auto()  # lost or wrong data
+    OTHER_DAMAGE = auto()  # under a check that the script violates too
+    SAME_DAMAGE = auto()
     EXCUSED_DAMAGE = auto()
-    SCRIPTED_DAMAGE = auto()
     NO_PROGRESS = auto()
     FAILED = auto()  # a request, or a unit of work
     UNDECIDED = auto()
@@ -179,10 +181,11 @@ class _Requests:
         missed = [op for op in self.before if op.status == "ok" and (op.call_ms or 0.0) > last]
         if len(missed) < max(2, len(self.before) // 20):
             return ""
-        since = ms(last)
-        if self.run.added and last <= self.run.added[0].at:
-            since = self.words.fault_noun(self.run.added[0])
-        return f"No request has succeeded since {since}."
+        since = f" since {ms(last)}" if last else ""
+        faults = [fault for fault in self.run.added if not isinstance(fault, Restart)]
+        if len(faults) == 1 and last <= faults[0].at:  # of several, any may be to blame
+            since = f" since {self.words.fault_noun(faults[0])}"
+        return f"No request has succeeded{since}."
 
     def results(self) -> Iterator[Change]:
         """Yield the requests that succeeded with another result."""

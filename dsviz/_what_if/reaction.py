@@ -59,7 +59,9 @@ def _retries(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:
             if event.sent_at > max(first.sent_at, fault.at) and event.sent_at not in ops
             if (event.node == first.node or first not in lost) and event.data.re == first.data.re
         ]
-        again = [event for event in again if not _serves_a_later_request(run.trace, event, first)]
+        again = [
+            event for event in again if not _serves_a_later_request(run.trace, event, first.sent_at)
+        ]
         arrived = [event for event in again if event.what == "deliver"]
         for event in (arrived or again)[:1]:
             text = f"{words.node(event.peer)} sends {words.message(event.data)} again"
@@ -70,10 +72,10 @@ def _retries(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:
             return
 
 
-def _serves_a_later_request(trace: Trace, message: Event, first: Event) -> bool:
-    """Return whether a message descends from a request that was made after the `first` one."""
-    later = {(e.node, e.time) for e in trace.select("invoke") if e.time > first.sent_at}
-    events = {event.seq: event for event in trace.select("deliver", since=first.sent_at)}
+def _serves_a_later_request(trace: Trace, message: Event, since: float) -> bool:
+    """Return whether a message descends from a request that was made after `since` ms."""
+    later = {(e.node, e.time) for e in trace.select("invoke") if e.time > since}
+    events = {event.seq: event for event in trace.select("deliver", since=since)}
     while message.cause in events and message.cause < message.seq:
         message = events[message.cause]
         if (message.peer, message.sent_at) in later:
@@ -138,7 +140,8 @@ def _new_messages(subject: Subject, fault: Fault, until: float) -> Iterator[Mome
     for event in sorted(new, key=lambda e: (usual[_route(e)] > 0, kinds[e.data.kind])):
         if event.data.kind not in told:
             told.add(event.data.kind)
-            yield _sends(subject, event, receivers(event, messages))
+            if subject.relevance(event) > 1 or not _serves_a_later_request(run.trace, event, 0):
+                yield _sends(subject, event, receivers(event, messages))
 
 
 def _rare_messages(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:

@@ -117,7 +117,8 @@ class WhatIf:
 
     def without_limits(self, limits: Sequence[Limit]) -> Trace:
         """Return the run without the faults that meet these limits."""
-        added = tuple(self.added)
+        # A second crash of a node that is down must not take the place of the first.
+        added = tuple(one for one in self.added if one.hits_links or self.effects(one))
         for limit in limits:
             added = lifted(limit, self.limits[limit], added)
         rest = (*(fault for fault in self.faults if fault not in self.added), *added)

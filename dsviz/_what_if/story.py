@@ -77,7 +77,7 @@ def _violation(
     at = max([seen, *(fault.at for fault in found.faults)])
     if found.faults and at == found.faults[-1].at:  # a loss is final after the failover
         at = next((time for time, _ in elections(run.trace) if time > at), at)
-    text = f"The check “{verdict.title}” fails{'' if is_new else ', as in the original run'}."
+    text = f"The check “{verdict.title}” fails{'' if is_new else ', and does in the original run too'}."
     what = "" if is_new else change.text  # the answer may have had no room for it
     return Moment(at, "Violation", " ".join(filter(None, (text, what, why)))), found.faults
 

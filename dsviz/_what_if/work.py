@@ -25,6 +25,7 @@ def work_changes(run: WhatIf, work: Work) -> list[Change]:
     has_gaps = any(time < end - run.notes.settle_ms for time in missed.values())
     # A count would hide that one unit is missing if another is new.
     names = tuple(filter(None, map(_name, missed))) if has_gaps and len(missed) <= _NAMED else ()
+    names = tuple(name for name in names if name not in run.trace.nodes)
     if names or len(now) < (1 if has_gaps else 1 - _ROUNDING) * len(before):
         if names:
             noun, verb = (work.many, "were") if names[1:] else (work.one, "was")
@@ -33,7 +34,7 @@ def work_changes(run: WhatIf, work: Work) -> list[Change]:
             text = f"no {work.one} was {work.done}, against {len(before):,} in the original run"
         elif max(missed.values()) > last and end - last > run.notes.settle_ms / 2:
             text = f"no {work.one} has been {work.done} since {ms(last)}"
-            text += f", which leaves {len(missed):,} of {len(before):,} undone"
+            text += f", while the original run gets through {len(missed):,} more"
         else:
             text = f"fewer {work.many} were {work.done} by the end of the run: {total}"
         found.append(Change(sentence(text), end, Rank.FAILED, names=names))

@@ -91,13 +91,13 @@ def _no_zombie_writes(trace: Trace) -> Verdict:
                 f"The database had lost the new owner's result for {write.partition} in a "
                 f"restart, and accepted {write.src}'s write from generation {write.generation}."
             )
-            return Verdict(name, "undecided", text)
+            return Verdict(name, "violated", text, event.time, (event.seq,))
         newest[write.partition] = write.generation
     return verdict
 
 
 def _no_complaint(trace: Trace, node: str, kind: str, name: str, fine: str) -> Verdict:
-    """Judge by what a node logs about a kind of message, unless it was only out of order."""
+    """Judge by what a node logs about a kind of message. An old owner's comes first."""
     verdict = Verdict(name, "ok", fine)
     for event in trace.select("log", node=node):
         got = [e for e in trace.select("deliver", node, kind=kind) if e.seq < event.seq]
@@ -105,7 +105,7 @@ def _no_complaint(trace: Trace, node: str, kind: str, name: str, fine: str) -> V
             last = tuple(e.seq for e in got[-1:])
             return Verdict(name, "violated", f"{event.data}.", event.time, last)
         text = f"An older {kind} from {got[-1].peer} arrived after a newer one, and replaced it."
-        verdict = Verdict(name, "undecided", text)
+        verdict = Verdict(name, "violated", text, event.time, (got[-1].seq,))
     return verdict
 
 

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from dsviz.check.sessions import read_your_writes
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.eventual_consistency import system
-from dsviz.concepts.eventual_consistency.checks import _why_unjudged
+from dsviz.concepts.eventual_consistency.checks import _erased, _lost_in, _why_unjudged
 from dsviz.concepts.eventual_consistency.cluster import SITES, SessionClient
 from dsviz.content._cast import Cast
 from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
@@ -209,6 +209,9 @@ def _changes_stay(trace: Trace) -> Verdict:
     if not history or history[-1].f != "read" or any(op.status != "ok" for op in history):
         return Verdict("changes to the cart stay", "undecided", "Not every request was answered.")
     *changes, read = history
+    for op in {op.value: op for op in changes}.values():
+        if crash := _erased(trace).get(op.id):
+            return _lost_in(trace, "changes to the cart stay", op, crash)
     if why := _why_unjudged(trace, changes, [read]):
         return Verdict("changes to the cart stay", "undecided", why)
     last = {op.value: op.f for op in changes}

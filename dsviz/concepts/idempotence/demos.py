@@ -47,11 +47,10 @@ def _entered_at(trace: Trace, number: int) -> float:
     return next(at for at, ledger in trace.shown(_payer(trace), "ledger") if len(ledger) >= number)
 
 
-def _completed(trace: Trace) -> Iterator[tuple[float, str]]:
-    """Yield the payment once it is both in the ledger and confirmed, and again for a duplicate."""
-    if (paid := _confirmed_at(trace)) is not None:
-        for number in range(1, ledger_entries(trace) + 1):
-            yield max(paid, _entered_at(trace, number)), "k1"
+def _completed(trace: Trace) -> Iterator[tuple[float, int]]:
+    """Yield the payment once it is both in the ledger and confirmed."""
+    if (paid := _confirmed_at(trace)) is not None and ledger_entries(trace):
+        yield max(paid, _entered_at(trace, 1)), 1
 
 
 def _key_checks(trace: Trace) -> Iterator[tuple[float, str, Figure]]:
@@ -148,7 +147,9 @@ def last_update_wins(trace: Trace) -> Verdict:
         since, limit = updates[-1]
         sentence = f"{requested}, but the card's limit was set to {limit} at {since:,.0f} ms."
     elif since in starts and applied:
-        return Verdict(name, "undecided", f"{requested}, but a restart has reset it to {limit}.")
+        sentence = f"{requested}, but a restart has reset it to {limit}."
+        if last.status != "ok":
+            return Verdict(name, "undecided", f"{sentence} Her request was never confirmed.")
     return Verdict(name, "violated", sentence, since, entries=(("card", str(limit)),))
 
 

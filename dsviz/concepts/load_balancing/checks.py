@@ -143,6 +143,15 @@ def _still_slow(trace: Trace, at: float) -> str:
 CHECKS = (recovers,)
 
 
+def _under_way(trace: Trace) -> int:
+    """Return at most how many requests can still be answered. Nobody resends the others."""
+    if any(isinstance(fault, Pause) for fault in unhealed(trace)):
+        return len(trace.history())
+    queues, down = lines(trace, trace.duration), still_down(trace)
+    queued = sum(size for server, size in queues.items() if server not in down)
+    return queued + len(trace.select("flight"))
+
+
 def _most_succeed(since: float, until: float, trace: Trace) -> Verdict:
     name, percent = f"{LEAST:.0%} of requests succeed", failed(trace, since, until)
     period = f"{since:,.0f} to {until:,.0f} ms"
@@ -159,6 +168,11 @@ def _most_succeed(since: float, until: float, trace: Trace) -> Verdict:
         text += (
             f", and {waiting:.0f}% have waited over a second with no answer." if waiting else "."
         )
+        lost = max(0.0, waiting - 100 * _under_way(trace) / len(sent))
+        if lost:
+            text = f"From {period}, {percent:.0f}% of the requests failed"
+            text += f", and {lost:.0f}% were lost with no answer."
+        percent, waiting = percent + lost, waiting - lost
         if percent <= 100 * (1 - LEAST) < percent + waiting:
             return Verdict(name, "undecided", text)
     if percent <= 100 * (1 - LEAST):
