@@ -10,7 +10,7 @@ from random import Random
 from statistics import fmean
 from typing import NamedTuple
 
-from dsviz.check._outages import still_down, unhealed
+from dsviz.check._outages import unhealed
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_batching.cluster import Application, Broker, TimedApplication, _Crowd
 from dsviz.content._cast import Cast
@@ -20,7 +20,7 @@ from dsviz.sim.latency import Constant
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
-from dsviz.trace import Message, Trace
+from dsviz.trace import Event, Message, Trace
 
 IN_PROCESS = {("app", "p"): 0.0, ("p", "app"): 0.0}  # a call of send() goes through no network
 _named = Cast(__file__, "lesson")
@@ -47,6 +47,7 @@ class _Ack(NamedTuple):
     # A restart empties the broker's log, and makes the producer number its batches from 0 again.
     log: int
     producer: int
+    request: Event
 
 
 def _acknowledged(trace: Trace) -> Iterator[_Ack]:
@@ -57,7 +58,7 @@ def _acknowledged(trace: Trace) -> Iterator[_Ack]:
         log = sum(one.node == request.node and one.time <= request.time for one in starts)
         producer = sum(one.node == request.peer and one.time <= request.sent_at for one in starts)
         batch, records = request.data.batch, request.data.records
-        yield _Ack(at, batch, records, hasattr(ack, "offset"), log, producer)
+        yield _Ack(at, batch, records, hasattr(ack, "offset"), log, producer, request)
 
 
 def _appends(trace: Trace) -> list[_Ack]:
@@ -78,51 +79,97 @@ def stored(trace: Trace, until: float | None = None) -> list[str]:
     return [record for at, record in _stored_at(trace) if until is None or at <= until]
 
 
+def _log(trace: Trace) -> list[str]:
+    """Return the log at the end. The broker has no disk, so no restart undoes its crash."""
+    crashes = len(trace.select("crash", node="b1"))
+    return [record for ack in _appends(trace) if ack.log > crashes for record in ack.records]
+
+
 def nothing_is_lost(trace: Trace) -> Verdict:
     """Check that every record that was deleted from the outbox is in the log at the end."""
-    name, log, doubt = "no record is lost", set(stored(trace)), ""
+    deleted: dict[str, float] = {}
     before: Sequence[str] = ()
     for at, outbox in trace.shown("app", "outbox"):
-        for record in before:
-            if record in outbox or record in log:
-                continue
-            if not (excuse := _why_not_stored(trace, record)):
-                text = f"Record {record} was deleted from the outbox but never reached the log."
-                # Until the producer crashes, its copy could still reach the log.
-                crashes = trace.select("crash", node="p", since=at)
-                lost_at = crashes[0].time if crashes else at
-                return Verdict(name, "violated", text, lost_at, _final=True)
-            doubt = doubt or f"Record {record} is in neither the outbox nor the log. {excuse}"
+        deleted |= {record: at for record in before if record not in outbox}
         before = outbox
-    if log and "b1" in still_down(trace):
-        doubt = doubt or "The log is out of reach, because the broker is down."
-    return _passed(trace, name, "Every record is in the outbox or in the log.", doubt)
+    deleted = {record: at for record, at in deleted.items() if record not in before}
+    name, how = "no record is lost", "deleted from the outbox"
+    if verdict := _loss(trace, name, deleted, how):
+        return verdict
+    log = set(_log(trace))
+    for record in deleted:
+        if record not in log:
+            text = f"Record {record} was {how} and is {_other_copy(trace, record)}, not in the log."
+            return Verdict(name, "undecided", text)
+    return Verdict(name, "ok", "Every record is in the outbox or in the log.")
 
 
-def _why_not_stored(trace: Trace, record: str) -> str:
-    """Return why a record that was never appended does not count as lost, or "" if it does."""
-    if any(record in ack.records for ack in _acknowledged(trace)):
-        return "The broker took its batch for a retry of an earlier one with the same number."
+def _confirmed_records_kept(trace: Trace) -> Verdict:
+    """Check that the log has every record whose callback has reported success."""
+    name, confirmed = "no record is lost", {record: at for at, record in _confirmed_at(trace)}
+    verdict = _loss(trace, name, confirmed, "confirmed to the application")
+    verdict = verdict or Verdict(name, "ok", "No confirmed record was lost.")
+    return replace(verdict, label="confirmed records survive")
+
+
+def _buffered_records_kept(trace: Trace) -> Verdict:
+    """Check that the producer has not lost a record, for an application that keeps no copy."""
+    name = "buffered records survive"
+    acknowledged = {record for ack in _acknowledged(trace) for record in ack.records}
+    for event in trace.select("deliver", kind="returned"):
+        record, crashes = event.data.record, trace.select("crash", node="p", since=event.sent_at)
+        if crashes and record not in acknowledged and not _other_copy(trace, record):
+            text = f"Record {record} was lost with the producer's memory after send() had returned."
+            return _lost(name, text, record, crashes[0].time, crashes[0])
+    return Verdict(name, "ok", "No record was lost with the producer's memory.")
+
+
+def _loss(trace: Trace, name: str, released: dict[str, float], how: str) -> Verdict | None:
+    """Return a violation if a record that the application counts as stored exists nowhere."""
+    log = set(_log(trace))
+    lost = [record for record in released if record not in log and not _other_copy(trace, record)]
+    if not lost:
+        return None
+    acks = {r: ack for ack in (*_acknowledged(trace), *_appends(trace)) for r in ack.records}
+    # A loss in the producer comes first, because it is not due to our simplified broker.
+    record = min(lost, key=lambda one: one in acks)
+    at, ack, text = released[record], acks.get(record), f"Record {record} was {how}"
+    if ack is None:
+        text += " but never reached the log."
+        # Until the producer crashes, its copy could still reach the log.
+        crashes = trace.select("crash", node="p", since=at)
+        event = crashes[0] if crashes else [e for e in trace if e.node and e.time <= at][-1]
+    elif ack.is_appended:
+        text += " and then lost with the broker's log."
+        event = trace.select("crash", node="b1")[ack.log - 1]
+    else:
+        text += " but never appended, because the broker took its batch for a retry."
+        event = ack.request
+    return _lost(name, text, record, max(at, event.time), event)
+
+
+def _lost(name: str, text: str, record: str, at: float, event: Event) -> Verdict:
+    return Verdict(name, "violated", text, at, (event.seq,), tag=f"{record} lost", _final=True)
+
+
+def _other_copy(trace: Trace, record: str) -> str:
+    """Return from where a record can still reach the log, or "" if it cannot."""
     calls = [e.time for e in trace.select("deliver", kind="send") if e.data.record == record]
-    is_released = any(one == record for _, one in _confirmed_at(trace))
+    is_released = any(record in e.data.records for e in trace.select(_SENT, kind="callback"))
     if calls and not is_released and not trace.select("crash", node="p", since=calls[-1]):
-        return "It is still in the producer's memory."
-    answered = {e.data.re for e in trace.select(_SENT, kind="error")}
+        return "still in the producer's memory"
+    answered = {e.data.re for kind in ("ack", "error") for e in trace.select(_SENT, kind=kind)}
     for event in trace.select(("deliver", "flight"), kind="produce"):
         is_open = record in event.data.records and event.data.id not in answered
         if is_open and not trace.select("crash", node="b1", since=event.time):
-            return "The broker has not handled its batch yet."
-    if any(isinstance(fault, Pause) and "b1" in fault.nodes for fault in unhealed(trace)):
-        return "It may be in a request that waits for the paused broker."
+            return "still in a request that the broker has to handle"
+    # A trace does not show the messages that wait for a paused node.
+    paused = [one.at for one in unhealed(trace) if isinstance(one, Pause) and "b1" in one.nodes]
+    if paused and calls and not is_released:
+        gone_at = trace.select("crash", node="p", since=calls[-1])[0].time
+        if min(paused) < gone_at:
+            return "perhaps in a request that waits for the paused broker"
     return ""
-
-
-def _passed(trace: Trace, name: str, text: str, doubt: str = "") -> Verdict:
-    """Return the verdict of a check that found no violation, unless the log has been wiped."""
-    appends = _appends(trace)
-    if appends and appends[0].log < len(trace.select("start", node="b1")):
-        doubt = "The broker restarted with an empty log, so the whole log cannot be checked."
-    return Verdict(name, "undecided", doubt) if doubt else Verdict(name, "ok", text)
 
 
 def in_order(trace: Trace) -> Verdict:
@@ -133,11 +180,32 @@ def in_order(trace: Trace) -> Verdict:
         batches = seen.setdefault((ack.log, ack.producer), set())
         if ack.batch not in batches and ack.batch < max(batches, default=0):
             text = f"Batch {ack.batch} was appended after batch {max(batches)}."
-            return Verdict(name, "violated", text, ack.at)
+            return _wrong_append(name, text, ack, f"batch {ack.batch} out of order")
         batches.add(ack.batch)
-    calls = [*dict.fromkeys(event.data.id for event in trace.select("deliver", kind="send"))]
-    doubt = "The calls of send() reached the producer out of order." * (calls != sorted(calls))
-    return _passed(trace, name, "The log has the records in the order they were sent.", doubt)
+    overtakers, log = _overtakers(trace), set[str]()
+    for ack in _appends(trace):
+        for record in ack.records:
+            if record not in log and (newer := overtakers.get(record)) in log:
+                text = f"Record {record} was appended after {newer}, although it was sent first."
+                return _wrong_append(name, text, ack, f"{record} out of order")
+            log.add(record)
+    return Verdict(name, "ok", "The log has the records in the order they were sent.")
+
+
+def _overtakers(trace: Trace) -> dict[str, str]:
+    """Return, for each record whose call of send() was overtaken, a record that overtook it."""
+    found: dict[str, str] = {}
+    newest: Message | None = None
+    for call in {e.data.id: e.data for e in trace.select("deliver", kind="send")}.values():
+        if newest is not None and call.id < newest.id:
+            found[call.record] = newest.record
+        else:
+            newest = call
+    return found
+
+
+def _wrong_append(name: str, text: str, ack: _Ack, tag: str) -> Verdict:
+    return Verdict(name, "violated", text, ack.at, (ack.request.seq,), tag=tag)
 
 
 def _limits(producer: Node, trace: Trace) -> Iterator[tuple[float, str, Figure]]:
@@ -176,11 +244,14 @@ def _losses(trace: Trace) -> Iterator[tuple[float, str, Figure]]:
     if verdict.status == "violated" and verdict.at is not None:
         outboxes = [set(outbox) for at, outbox in trace.shown("app", "outbox") if at <= verdict.at]
         deleted = set().union(*outboxes) - outboxes[-1]
-        missing = sorted(deleted - set(stored(trace)))
+        missing = sorted(deleted - set(_log(trace)))
         sides = (
             ("deleted from outbox", len(deleted)),
             ">",
-            ("reach the log", len(deleted) - len(missing)),
+            (
+                "reach the log" if set(missing).isdisjoint(stored(trace)) else "stay in the log",
+                len(deleted) - len(missing),
+            ),
         )
         outcome = f"missing: {', '.join(missing)}"
         yield verdict.at, "app", comparison("Records counted as stored", *sides, outcome, "wrong")
@@ -324,9 +395,9 @@ def _no_duplicates(trace: Trace) -> Verdict:
                     ack.batch,
                 )
                 what = f"Batch {ack.batch}" if is_retry else f"Record {record}"
-                return Verdict(name, "violated", f"{what} was appended twice.", ack.at)
+                return _wrong_append(name, f"{what} was appended twice.", ack, "appended twice")
             seen[ack.log, record] = ack
-    return _passed(trace, name, "No batch was appended twice.")
+    return Verdict(name, "ok", "No batch was appended twice.")
 
 
 def _steady(application: type[Application], producer: Node, broker: type[Broker]) -> Scenario:
