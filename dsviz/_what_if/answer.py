@@ -41,6 +41,7 @@ def answer_of(run: WhatIf) -> Answer:
     restartable = _restartable(run, changes)
     is_down = f"{run.words.nodes(down)} {'are' if down[1:] else 'is'} still down" if down else ""
     which = run.words.nodes(restartable) if restartable and restartable != down else ""
+    which = f"{len(restartable)} nodes" if which and restartable[1:] else which
     room = MOST_WORDS - _BUTTON_WORDS - _RESTART_WORDS * bool(restartable)
     shown = _in_view(run, changes, limit, room - len(f"{is_down} {which}".split()))
     details = [*_details(run, changes, shown), *([limit.text] if limit else [])]
@@ -61,7 +62,7 @@ def _of_checks(run: WhatIf) -> Iterator[Change]:
             rank, mark = Rank.EXCUSED_DAMAGE, Mark.MODEL
         elif now.status == "undecided" != was.status:
             rank, mark = Rank.UNDECIDED, None
-        elif (now.status, was.status) == ("ok", "violated"):
+        elif (now.status, was.status) == ("ok", "violated") and number < len(run.checks):
             text = f"This time, the same design avoids violating “{now.title}”."
             rank, mark = Rank.AVOIDED, None
         else:
@@ -173,6 +174,8 @@ def _details(run: WhatIf, changes: list[Change], shown: list[Change]) -> Iterato
         if change.text not in in_view and (change.check is None or change.rank is Rank.AVOIDED):
             yield change.text
     for number, (now, was) in enumerate(zip(run.findings, run.original.findings, strict=True)):
+        if number >= len(run.checks) and now.ok:
+            continue  # an audit is worth a line only if it has found something
         state = {"ok": "passed", "violated": "failed"}.get(now.status, "has no verdict yet")
         if number in run.excuses:
             state = "failed only because of a limit of our model"

@@ -11,7 +11,7 @@ from typing import Any
 
 from dsviz._what_if.leaders import elections
 from dsviz._what_if.run import WhatIf
-from dsviz._what_if.words import is_read, ms, sentence
+from dsviz._what_if.words import Words, is_read, ms, sentence
 from dsviz.check.causes import _answer
 from dsviz.draw.text import counted
 from dsviz.sim.faults import Restart
@@ -196,11 +196,7 @@ class _Requests:
         rank = Rank.NOISE if len(self.now) > _CROWD else Rank.DIFFERENT if reads else Rank.BETTER
         blamed = {id for verdict in self.run.verdicts for id in verdict.operations}
         for op, was in sorted(reads or other, key=lambda pair: pair[0].id in blamed)[-1:]:
-            now, before = self.words.value(op.result), self.words.value(was.result)
-            got = (
-                f"{now} instead of {before}" if now != before else _difference(op, was, self.words)
-            )
-            got = f"{nouns[op.f]} {got}".strip() if op.f in nouns and now != before else got
+            got = _difference(op.result, was.result, self.words, nouns.get(op.f, ""))
             more = f", and {len(other) - 1:,} more had another result" if len(other) > 1 else ""
             text = sentence(f"{self._request(op)} returned {got}{more}")
             yield Change(text, op.return_ms or 0.0, rank, op)
@@ -283,18 +279,21 @@ def unchanged(run: WhatIf) -> str:
     return "The requests fared about as well as in the original run."
 
 
-def _difference(op: Operation, was: Operation, words: Any) -> str:
-    """Describe two results that are too long to be quoted."""
-    if isinstance(op.result, tuple) and isinstance(was.result, tuple):
-        if missing := [one for one in was.result if one not in op.result]:
+def _difference(new: Any, old: Any, words: Words, noun: str = "") -> str:
+    """Quote two results, or else the part in which they differ."""
+    now, before = words.value(new), words.value(old)
+    if now != before and "…" not in now + before:
+        return f"{noun} {now} instead of {before}".strip()
+    if isinstance(new, tuple) and isinstance(old, tuple):
+        if missing := [one for one in old if one not in new]:
             return f"a list without {words.value(missing[0])}"
-        if len(op.result) != len(was.result):
-            return f"{len(op.result):,} items instead of {len(was.result):,}"
-        if Counter(map(repr, op.result)) == Counter(map(repr, was.result)):
+        if len(new) != len(old):
+            return f"{len(new):,} items instead of {len(old):,}"
+        if Counter(map(repr, new)) == Counter(map(repr, old)):
             return "the same items in another order"
-    if isinstance(op.result, Mapping) and isinstance(was.result, Mapping):
-        for key, value in op.result.items():
-            now, before = words.value(value), words.value(was.result.get(key))
-            if now != before:
-                return f"{now} instead of {before} for “{key}”"
-    return "another result"
+    if isinstance(new, Mapping) and isinstance(old, Mapping):
+        for key, value in new.items():
+            if value != old.get(key):
+                part = _difference(value, old.get(key), words)
+                return part if isinstance(value, Mapping) else f"{part} for “{key}”"
+    return f"{now} instead of {before}" if now != before else "another result"

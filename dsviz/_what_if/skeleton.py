@@ -55,7 +55,7 @@ def _restarts(run: WhatIf) -> Iterator[Fact]:
             gone = [
                 run.words.prose(record.text)
                 for record in records_in(run.trace)
-                if record.node == event.node and record.kind == "log"
+                if record.node == event.node and record.kind == "log" and record.text[:1].isalpha()
                 if record.since < record.until == round(event.time, 3)
             ]
             node = run.words.node(event.node)

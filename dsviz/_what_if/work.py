@@ -25,7 +25,6 @@ def work_changes(run: WhatIf, work: Work) -> list[Change]:
     has_gaps = any(time < end - run.notes.settle_ms for time in missed.values())
     # A count would hide that one unit is missing if another is new.
     names = tuple(filter(None, map(_name, missed))) if has_gaps and len(missed) <= _NAMED else ()
-    names = tuple(name for name in names if name not in run.trace.nodes)
     if names or len(now) < (1 if has_gaps else 1 - _ROUNDING) * len(before):
         if names:
             noun, verb = (work.many, "were") if names[1:] else (work.one, "was")
@@ -90,9 +89,9 @@ def gets_further(run: WhatIf, trace: Trace, other: Trace) -> bool:
 
 
 def _name(id: Hashable) -> str:
-    """Return what the picture calls a unit of work, or "" if it is only numbered."""
+    """Return the name of a unit of work if it can follow its noun, as in "record m2"."""
     only = id[0] if isinstance(id, tuple) and len(id) == 1 else id
-    return only if isinstance(only, str) else ""
+    return only if isinstance(only, str) and only[-1:].isdigit() else ""
 
 
 def _count(trace: Trace, run: WhatIf, work: Work) -> int:

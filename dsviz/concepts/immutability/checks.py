@@ -72,6 +72,18 @@ def no_item_lost(trace: Trace) -> Verdict:
     return Verdict(name, "violated", text, first.return_ms, events, (first.id,), tag=tag)
 
 
+def _writes_kept(trace: Trace) -> Verdict:
+    """Audit that no crash of the store, which has no disk, has erased an acknowledged change."""
+    name = "writes survive a crash"
+    done = [op for op in trace.history() if op.f in ("write", "append") and op.status == "ok"]
+    for crash in trace.select("crash", node="store"):
+        for op in [op for op in done if (op.return_ms or 0.0) <= crash.time][-1:]:
+            what = f"offer of the {op.value[0]}" if op.f == "write" else f"item {op.value}"
+            text = f"The {what} was acknowledged, but was lost when the store stopped."
+            return Verdict(name, "violated", text, crash.time, (), (op.id,))
+    return Verdict(name, "ok", "No crash erased an acknowledged write.")
+
+
 def reads_succeed(trace: Trace) -> Verdict:
     """Check that no reader asks for a version that has been deleted."""
     name = "reads succeed"

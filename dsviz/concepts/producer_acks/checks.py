@@ -63,7 +63,7 @@ def _held_back(trace: Trace) -> list[str]:
 
 def _order(event: Event) -> tuple[int, int]:
     """A controller that has restarted sends old versions, which the brokers ignore."""
-    return getattr(event.data, "version", 0), event.data.id
+    return getattr(event.data, "version", event.data.epoch), event.data.id
 
 
 def twice(trace: Trace) -> list[Any]:

@@ -78,9 +78,9 @@ def _holds_intent(trace: Trace, name: str) -> bool:
         if row.data.src == name
     }
     holds = False
-    for row in trace.select(("deliver", "timer"), name):
-        if row.what == "deliver":
-            holds = row.data.kind == "prepare"
+    for row in trace.select(("deliver", "timer", "start"), name):
+        if row.what != "timer":
+            holds = row.what == "deliver" and row.data.kind == "prepare"
         elif not any(sent >= row.time for sent in asked):
             holds = False
     return holds
@@ -88,9 +88,6 @@ def _holds_intent(trace: Trace, name: str) -> bool:
 
 def _doubt(trace: Trace) -> str:
     """Return why the balances do not tell whether the transfer is atomic, or ""."""
-    for row in trace.select("deliver", kind="prepare"):
-        if any(start.time > row.time for start in trace.select("start", row.node)):
-            return f"{row.node} has restarted and forgotten the transaction"
     holders = [name for name in ACCOUNTS if _holds_intent(trace, name)]
     if len(holders) == 2:
         return "both ranges still hold their intents, and have not learned the outcome"
@@ -106,11 +103,12 @@ def transfer_is_atomic(trace: Trace) -> Verdict:
         return Verdict(name, "undecided", f"The balances add up to {total(trace)}, but {doubt}.")
     decisions = trace.select(("deliver", "drop", "flight"), kind="decided")
     is_committed = any(row.data.outcome == "committed" for row in decisions)
-    if total(trace) == 200 and is_committed and not _credited(trace):
+    if total(trace) == 200 and is_committed and trace.shown("r2", "balance")[-1][1] == 100:
         said = "The record says committed, but both ranges have discarded their intents."
         return Verdict(name, "violated", said, trace.duration)
     if total(trace) == 200:
         return Verdict(name, "ok", said)
+    said = f"The balances add up to {total(trace)} instead of 200."
     return Verdict(name, "violated", said, trace.duration)
 
 
