@@ -54,11 +54,33 @@ def keys_in_order(trace: Trace) -> Verdict:
     if gap or not rows:
         return Verdict(name, "undecided", gap or "No record has reached the database.")
     if len(rows) < len(trace.select("deliver", kind="apply")):
+        if pairs := _rolled_back(trace):  # `_audits._newest_kept` says whether that is for good
+            return _verdict_on_rollback(name, trace, *pairs[0])
         text = "Apart from repeats, the records of every key were processed in order."
         return Verdict(name, "ok", f"{text}{_why_repeated(trace)}")
     return Verdict(
         name, "ok", "The records of every key were processed in the order they were sent."
     )
+
+
+def _rolled_back(trace: Trace) -> list[tuple[Event, Event]]:
+    """Return the newest and the last arrival of each key that ends on a repeated older record."""
+    firsts = sorted(_first_times(trace), key=lambda row: row.data.seq)
+    newest, seen_once = {row.data.key: row for row in firsts}, {row.seq for row in firsts}
+    last = {row.data.key: row for row in trace.select("deliver", kind="apply")}
+    return [
+        (newest[key], row)
+        for key, row in last.items()
+        if row.seq not in seen_once and row.data.seq < newest[key].data.seq
+    ]
+
+
+def _verdict_on_rollback(name: str, trace: Trace, newest: Event, last: Event) -> Verdict:
+    text = (
+        f"For {last.data.key}, record {last.data.seq} was processed again after record "
+        f"{newest.data.seq}, so the database ends on the older one."
+    )
+    return Verdict(name, "undecided", f"{text}{_why_repeated(trace)}")
 
 
 def _why_repeated(trace: Trace) -> str:
