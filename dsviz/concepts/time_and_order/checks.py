@@ -98,9 +98,37 @@ def near_true_time(trace: Trace) -> Verdict:
     for op in stamped:
         at = op.return_ms or 0.0
         if op.result > at + MAX_LEAD:
-            sentence = f"At {at:,.0f} ms, '{op.value}' has the timestamp {op.result:,}."
+            sentence = (
+                f"'{op.value}' has a timestamp far in the future: {op.result:,} ms, "
+                f"when the true time is {at:,.0f} ms."
+            )
             return Verdict(name, "violated", sentence, at, operations=(op.id,), tag="in the future")
     return Verdict(name, "ok", f"No post's timestamp is more than {MAX_LEAD:.0f} ms ahead.")
+
+
+def _posts_kept(trace: Trace) -> Verdict:
+    """Check that each acknowledged post is in a running server's memory, or on its way to one."""
+    name = "acknowledged posts are kept"
+    gossip = [event.data.data for event in trace.select("flight") if event.data.kind == "state"]
+    # The trace has no contents for a message that waits at a paused node, only what caused it.
+    handled = {event.seq for event in trace.select(("deliver", "drop", "flight"))}
+    waiting = {event.cause for event in trace.select("queued") if event.data not in handled}
+    for op in posts(trace):
+        under_way = any(op.key in data for data in gossip)
+        holders, at = set(), None
+        for event in trace.select(("state", "crash", "timer")):
+            if event.what == "state" and op.value in event.data.get("holds", ()):
+                holders.add(event.node)
+            elif event.what == "crash" and event.node in holders:
+                holders.remove(event.node)
+                at = event.time
+            elif event.data == "gossip" and event.node in holders and event.seq in waiting:
+                under_way = True
+        if holders or under_way or at is None:
+            continue
+        sentence = f"{op.process}'s acknowledged post '{op.value}' is lost: it was only in memory."
+        return Verdict(name, "violated", sentence, at, operations=(op.id,), tag="lost")
+    return Verdict(name, "ok", "No acknowledged post is lost.")
 
 
 def stamp_diagram(clock_type: Callable[[Any], Any]) -> dict[str, Any]:
