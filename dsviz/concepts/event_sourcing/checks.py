@@ -86,16 +86,51 @@ def _one_email_each(trace: Trace) -> Verdict:
 
 def _same_after_rebuild(trace: Trace) -> Verdict:
     name, first = "replay gives the same state", dict[int, int]()
-    for at, position, now in _applied(trace):
-        if first.setdefault(position, now) != now:
-            text = f"After event {position}, the balance was {first[position]}, and is now {now}."
-            return Verdict(
-                name, "violated", text, at, entries=(("v", str(now)),), tag="replay differs"
-            )
+    replaced = _replaced_at(trace)
+    applied = [one for one in _applied(trace) if replaced is None or one[0] < replaced]
+    differing = [(at, n, now) for at, n, now in applied if first.setdefault(n, now) != now]
+    if differing:
+        # The furthest event has the balances that the picture ends with.
+        at, position, now = max(differing, key=lambda one: one[1])
+        text = (
+            f"The rebuilt projection had a balance of {now} after event {position}, "
+            f"instead of the original {first[position]}."
+        )
+        return Verdict(name, "violated", text, at, entries=(("v", str(now)),), tag="replay differs")
+    if replaced is not None:
+        text = "The projection cannot replay the original events, because the store has lost them."
+        return Verdict(name, "undecided", text)
     if missing := first.keys() - {position for _, position in _counted(trace)}:
         text = f"The projection has lost its balance, and has not replayed event {min(missing)}."
         return Verdict(name, "undecided", text)
     return Verdict(name, "ok", "Each event gave the same balance every time.")
+
+
+def _replaced_at(trace: Trace) -> float | None:
+    """Return when the projection first got a position that a restarted store had used again."""
+    starts = [start.time for start in trace.select("start", node="store")]
+    lives: dict[int, int] = {}
+    for event in trace.select("deliver", node="v", kind="event"):
+        life = bisect(starts, event.sent_at)
+        if lives.setdefault(event.data.position, life) != life:
+            return event.time
+    return None
+
+
+def _events_kept(trace: Trace) -> Verdict:
+    name = "acknowledged events survive"
+    acks = [at for events in appended(trace).values() for at, _ in events]
+    # The store has no disk, so a crash erases everything that it has acknowledged.
+    erased = {
+        crash.time: sum(at < crash.time for at in acks)
+        for crash in trace.select("crash", node="store")
+    }
+    if lost := max(erased.values(), default=0):
+        at = min(time for time, count in erased.items() if count == lost)
+        events = "1 event" if lost == 1 else f"{lost} events"
+        text = f"The event store lost {events} that it had acknowledged."
+        return Verdict(name, "violated", text, at, tag="events lost")
+    return Verdict(name, "ok", "No acknowledged event was lost.")
 
 
 def _stored(trace: Trace) -> int:
