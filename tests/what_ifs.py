@@ -281,6 +281,8 @@ def accidents(future):
     if run.is_outside_the_model:
         texts_of(future)
         return found
+    for audit in run.notes.audits:  # the player ignores one that raises
+        run.notes.function(audit)(future.trace)
     raised = _exception_note(future.trace)
     if raised and not (_exception_note(run.original.trace) and run.is_changed):
         found.append(raised)

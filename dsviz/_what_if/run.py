@@ -79,14 +79,15 @@ class WhatIf:
     @property
     def baseline(self) -> Trace:
         """The run of the script, for as long as the what-if, so that the two can be compared."""
-        return self.original.trace if self.scenario is self.scripted else self._run(self.script)
+        return self._run(self.script)
 
     def without(self, *faults: Fault) -> Trace:
         """Return the run without some of its faults, and for just as long."""
-        rest = tuple(fault for fault in self.faults if fault not in faults)
-        return self.baseline if rest == self.script else self._run(rest)
+        return self._run(tuple(fault for fault in self.faults if fault not in faults))
 
     def _run(self, faults: Faults) -> Trace:
+        if faults == self.script and self.scenario is self.scripted:
+            return self.original.trace
         if faults not in self._runs:
             self._runs[faults] = self.scenario.run(self.seed, faults)
         return self._runs[faults]
@@ -117,12 +118,16 @@ class WhatIf:
 
     def without_limits(self, limits: Sequence[Limit]) -> Trace:
         """Return the run without the faults that meet these limits."""
-        # A second crash of a node that is down must not take the place of the first.
-        added = tuple(one for one in self.added if one.hits_links or self.effects(one))
-        for limit in limits:
-            added = lifted(limit, self.limits[limit], added)
-        rest = (*(fault for fault in self.faults if fault not in self.added), *added)
-        return self.baseline if rest == self.script else self._run(rest)
+        scripted = tuple(fault for fault in self.faults if fault not in self.added)
+        added, trace = tuple(self.added), self.trace
+        while True:  # a fault may meet a limit only once another no longer masks it
+            rest = added
+            for limit in limits:
+                met = [one for one in rest if meets(limit, one, effects_of(trace, one), trace)]
+                rest = lifted(limit, met, rest)
+            if rest == added:
+                return trace
+            added, trace = rest, self._run(scripted + rest)
 
     @property
     def is_outside_the_model(self) -> bool:
@@ -176,11 +181,12 @@ class WhatIf:
     @cached_property
     def excuses(self) -> dict[int, Limit]:
         """The limit that excuses each violation, if one does."""
-        limits, found = [limit for limit in self.limits if limit.excuses], {}
+        limits, found = [limit for limit in self.notes.limits if limit.excuses], {}
         for number, verdict in enumerate(self.unexcused):
             own = [limit for limit in limits if {"*", verdict.check} & {*limit.checks}]
-            if self.is_due_to(own, number):
-                found[number] = next((one for one in own if self.is_due_to([one], number)), own[0])
+            met = [limit for limit in own if limit in self.limits]
+            if met and self.is_due_to(own, number):
+                found[number] = next((one for one in met if self.is_due_to([one], number)), met[0])
         return found
 
     def is_due_to(self, limits: Sequence[Limit], number: int) -> bool:
@@ -194,7 +200,11 @@ class WhatIf:
 
     def check(self, number: int, trace: Trace) -> Any:
         """Return what one check says about this run or a variation of it."""
-        check = [*self.checks, *map(self.notes.function, self.notes.audits)][number]
+        if number >= len(self.checks):
+            with suppress(Exception):  # the reader may have rewritten the classes that it expects
+                return self.notes.function(self.notes.audits[number - len(self.checks)])(trace)
+            return Verdict("audit", "ok", "It does not apply to this code.")
+        check = self.checks[number]
         with self.tolerating_corruption():
             return check(trace)
         return _undecided(check(self.baseline), "The check cannot make sense of this run.")

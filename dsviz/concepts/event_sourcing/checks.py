@@ -79,6 +79,12 @@ def _one_email_each(trace: Trace) -> Verdict:
             return Verdict(name, "violated", text, request.time, entries=entries, tag="sent twice")
         seen.add(request.data.event)
     if missing := set(range(1, _stored(trace) + 1)) - seen:
+        coming = {mail.data.event for mail in trace.select("flight", kind="mail")}
+        for mail in trace.select("drop", kind="mail"):
+            steps = trace.select(("synced", "crash"), mail.peer, since=mail.sent_at)
+            if mail.data.event in missing - coming and steps and steps[0].what == "synced":
+                text = f"The email for event {mail.data.event} is lost: the checkpoint is past it."
+                return Verdict(name, "violated", text, mail.time, (mail.seq,), tag="email lost")
         text = f"The email for event {min(missing)} has not been sent."
         return Verdict(name, "undecided", text)
     return Verdict(name, "ok", "No email was sent twice.")
