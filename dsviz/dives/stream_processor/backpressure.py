@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from dsviz.check.verdict import Verdict
 from dsviz.content._cast import Cast
 from dsviz.content._wording import Narration
 from dsviz.dives.stream_processor.pipeline import Coordinator, _Task
@@ -89,7 +90,7 @@ def slow_operator(operator: BaseOperator) -> Scenario:
     """Return a run with one checkpoint, after which the operator crashes and restarts."""
     nodes = {"ctl": Coordinator(triggers=(TRIGGER_MS,)), "src": Source(), "op": operator}
     faults = (Crash("op", at=780), Restart("op", at=850))
-    return Cast(__file__)(Scenario("Backpressure", nodes, 1800, Network(2), faults))
+    return Cast(__file__, "job")(Scenario("Backpressure", nodes, 1800, Network(2), faults))
 
 
 def duration(trace: Trace) -> float:
@@ -107,6 +108,32 @@ def _in_the_count(trace: Trace) -> list[tuple[float, int]]:
     """Return when the count first reached each number up to its final value."""
     counts = trace.shown("op", "count")
     return [(next(at for at, count in counts if count > n), n) for n in range(counted(trace))]
+
+
+def _count_kept(trace: Trace) -> Verdict:
+    """Audit: a restored count matches the source's offset, and a wiped count comes back."""
+    check = "each record counts once"
+    restores = trace.select("deliver", kind="restore")
+    offsets = {one.sent_at: one.data.offset for one in restores if one.node == "src"}
+    for one in restores:
+        if one.node != "op" or one.sent_at not in offsets:
+            continue
+        held = one.data.state.get("count", 0) + len(one.data.state.get("in flight", ()))
+        if held != (offset := offsets[one.sent_at]):
+            said = (
+                f"The count is too {'low' if held < offset else 'high'} by {abs(offset - held)}:"
+                f" the restored checkpoint holds {held} of the records,"
+                f" but the source resumes after {offset}."
+            )
+            return Verdict(check, "violated", said, one.time, (one.seq,), tag="wrong count")
+    counts = trace.shown("op", "count")
+    for crash in reversed(trace.select("crash", node="op")):
+        before = [0, *(count for at, count in counts if at <= crash.time)][-1]
+        after = [0, *(count for at, count in counts if at > crash.time)][-1]
+        if after < min(before, RECORDS):  # the source still has the records, so they can return
+            said = f"The operator's crash at {crash.time:,.0f} ms wiped its count of {before}"
+            return Verdict(check, "undecided", f"{said}, which has not been rebuilt yet.")
+    return Verdict(check, "ok", "No crash has changed the count.")
 
 
 ALIGNED = (

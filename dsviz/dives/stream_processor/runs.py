@@ -150,7 +150,7 @@ def all_is_kept(trace: Trace) -> Verdict:
 
 def with_checks(scenario: Scenario) -> Scenario:
     """Return a job whose results are checked, and that has time to recover from a what-if."""
-    return Cast(__file__)(replace(scenario, checks=(all_is_kept,)))
+    return Cast(__file__, "job")(replace(scenario, checks=(all_is_kept,)))
 
 
 def job(

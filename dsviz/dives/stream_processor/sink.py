@@ -5,9 +5,12 @@ The notebook adds the sink's protocol.
 
 from __future__ import annotations
 
+from dsviz.check.verdict import Verdict
+from dsviz.concepts.event_sourcing.checks import SENT
 from dsviz.content._cast import Cast
 from dsviz.content._wording import Narration
 from dsviz.dives.stream_processor.pipeline import Coordinator, _Task
+from dsviz.draw.text import joined
 from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
@@ -125,7 +128,7 @@ def crash_before_commit(sink: BaseSink) -> Scenario:
     }
     faults = (Crash("sink", at=152), Restart("sink", at=200))
     name = "A crash between the two phases"
-    return Cast(__file__)(Scenario(name, nodes, 320, Network(5), faults))
+    return Cast(__file__, "job")(Scenario(name, nodes, 320, Network(5), faults))
 
 
 def visible(trace: Trace) -> int:
@@ -133,20 +136,79 @@ def visible(trace: Trace) -> int:
     return int(trace.shown("out", "visible")[-1][1])
 
 
+def _fates(trace: Trace) -> list[tuple[Event, str, str]]:
+    """Return each step of a record at the output: open, committed, aborted or erased."""
+    found: list[tuple[Event, str, str]] = []
+    records: dict[str, list[str]] = {}
+    ends: dict[str, str] = {}
+    for event in trace.select(("deliver", "crash"), node="out"):
+        if event.what == "crash":
+            kept = (one for tx in records if ends.get(tx) != "aborted" for one in records[tx])
+            found += [(event, one, "erased") for one in kept]
+            records, ends = {}, {}
+        elif event.data.kind == "write":
+            records.setdefault(event.data.tx, []).append(event.data.value)
+            found.append((event, event.data.value, ends.get(event.data.tx, "open")))
+        elif event.data.kind in ("commit", "abort_open"):
+            commits = event.data.kind == "commit"
+            for tx, values in records.items():
+                if tx not in ends and (not commits or tx == event.data.tx):
+                    ends[tx] = "committed" if commits else "aborted"
+                    found += [(event, one, ends[tx]) for one in values]
+    return found
+
+
 def _committed(trace: Trace) -> list[tuple[float, str]]:
-    """Return the committed records that the output holds at the end, and since when."""
-    since = trace.select("start", node="out")[-1].time
-    writes: list[Event] = []
-    ends: dict[str, float | None] = {}  # when each transaction was committed; None if aborted
-    for event in trace.select("deliver", node="out", since=since):
-        begun = {write.data.tx for write in writes}
-        if event.data.kind == "write":
-            writes.append(event)
-        elif event.data.kind == "commit" and event.data.tx in begun:
-            ends.setdefault(event.data.tx, event.time)
-        elif event.data.kind == "abort_open":
-            ends = dict.fromkeys(begun) | ends
-    return sorted((max(at, w.time), w.data.value) for w in writes if (at := ends.get(w.data.tx)))
+    """Return when each record was committed."""
+    return [(event.time, record) for event, record, fate in _fates(trace) if fate == "committed"]
+
+
+def _committed_once(trace: Trace) -> Verdict:
+    """Audit: no record is committed twice."""
+    check, seen = "no record is committed twice", set()
+    for event, record, fate in _fates(trace):
+        if fate == "committed":
+            if record in seen:
+                said = f"Record {record} was committed a second time at {event.time:,.0f} ms."
+                return Verdict(check, "violated", said, event.time, (event.seq,), tag="duplicate")
+            seen.add(record)
+    return Verdict(check, "ok", "No record was committed twice.")
+
+
+def _records_kept(trace: Trace) -> Verdict:
+    """Audit: the output has the records of complete checkpoints, which are never replayed."""
+    check = "no record is lost"
+    drops = (one for one in trace.select("drop") if one.data.kind in ("record", "write"))
+    last = {one.data.value: (one, "dropped") for one in drops}
+    for event, record, fate in _fates(trace):
+        if fate == "erased" or record not in last or last[record][1] != "committed":
+            last[record] = event, fate
+    lost = [
+        (max(at, last[record][0].time), record)
+        for record, at in _covered(trace).items()
+        if record in last and last[record][1] not in ("open", "committed")
+    ]
+    if not lost:
+        return Verdict(check, "ok", "No record is lost.")
+    names = [record for _, record in lost]
+    how = " or ".join(sorted({last[record][1] for record in names}))
+    who = f"{len(names)} records" if names[3:] else f"Records {joined(names)}"
+    who = f"{who} are lost: they were" if names[1:] else f"Record {names[0]} is lost: it was"
+    said = f"{who} {how}, and a complete checkpoint prevents a replay."
+    at, first = min(lost)
+    return Verdict(check, "violated", said, at, (last[first][0].seq,), tag="lost")
+
+
+def _covered(trace: Trace) -> dict[str, float]:
+    """Return the records that a complete checkpoint covers, and since when."""
+    numbers = {one.data.id: one.data.n for one in trace.select("deliver", kind="trigger")}
+    found: dict[str, float] = {}
+    for complete in trace.select(SENT, kind="complete"):
+        parts = trace.select("deliver", kind="offset", until=complete.sent_at)
+        offsets = {numbers[one.data.re]: one.data.offset for one in parts}
+        for offset in range(offsets.get(complete.data.n, 0)):
+            found.setdefault(f"r{offset}", complete.sent_at)
+    return found
 
 
 ABORTED = (
