@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from functools import wraps
 from typing import Any, ClassVar, NamedTuple
 
 from dsviz.check._outages import still_down, unhealed
@@ -164,7 +165,21 @@ def _lateness(trace: Trace, order: str) -> str:
     started = trace.select("start", "shop")[-1].time  # a restart erases the hold's timer
     held = [one for at, one in _recorded(trace, "shop", "held") if at > started]
     is_running = order in held and order in final(trace, "shop", "held")
-    return "its hold has not expired yet" if is_running else ""
+    return "its hold has not expired yet" if is_running and "shop" not in still_down(trace) else ""
+
+
+def _may_retry(booking: BaseBooking) -> bool:
+    """Return whether a saga has code that could repeat a step: at startup, or on its own timer."""
+    kind = type(booking)
+    timers = {name for name in dir(kind) if name.startswith("on_timer_")} - {"on_timer_expire"}
+    return bool(timers) or kind.on_start is not BaseBooking.on_start
+
+
+def _outage_without_retries(trace: Trace, order: str) -> str:
+    """Return an outage only if its end can help a saga that takes each step once."""
+    paused = {fault.node for fault in unhealed(trace) if isinstance(fault, Pause)}
+    has_backlog = paused.difference(still_down(trace)) & {"shop", "psp"}
+    return _outage(trace, order) if has_backlog or _lateness(trace, order) else ""
 
 
 def _unsettled(check: str, order: str, reason: str) -> Verdict:
@@ -184,14 +199,42 @@ def sold_once(trace: Trace) -> Verdict:
 
 def only_the_owner_pays(trace: Trace) -> Verdict:
     """Check that in the end, every charged order is confirmed."""
+    return _judge_charges(trace, _outage)
+
+
+@wraps(only_the_owner_pays)
+def _pays_without_retries(trace: Trace) -> Verdict:
+    return _judge_charges(trace, _outage_without_retries)
+
+
+def _judge_charges(trace: Trace, outage: Callable[[Trace, str], str]) -> Verdict:
     name = "only the owner pays"
-    reasons = {order: _outage(trace, order) or _lateness(trace, order) for order in _owed(trace)}
+    reasons = {order: outage(trace, order) or _lateness(trace, order) for order in _owed(trace)}
     for order, reason in reasons.items():
         if not reason:
             return Verdict(name, "violated", f"{order} paid but has no seat.", trace.duration)
     if reasons:
         return _unsettled(name, *next(iter(reasons.items())))
-    return Verdict(name, "ok", "Every order that was charged has its seat.")
+    if not _recorded(trace, "psp", "charged"):
+        return Verdict(name, "ok", "No order was charged.")
+    return Verdict(name, "ok", "Every order that was charged has been confirmed or refunded.")
+
+
+def _judge_waiting(trace: Trace, outage: Callable[[Trace, str], str]) -> Verdict:
+    name = "no charge is stuck"
+    for order in _owed(trace):
+        if outage(trace, order):
+            said = f"Order {order} is charged, and is still waiting for a seat or a refund."
+            return Verdict(name, "violated", said, trace.duration)
+    return Verdict(name, "ok", "No charge is waiting for an outage to end.")
+
+
+def _none_stuck(trace: Trace) -> Verdict:
+    return _judge_waiting(trace, _outage)
+
+
+def _none_stuck_without_retries(trace: Trace) -> Verdict:
+    return _judge_waiting(trace, _outage_without_retries)
 
 
 def _sale(
@@ -199,7 +242,7 @@ def _sale(
 ) -> Scenario:
     requests = tuple(Op("book", "seat", order, "shop", at) for order, at in orders.items())
     nodes = {"buyers": Buyers(operations=requests), "shop": booking, "psp": Provider()}
-    checks = (sold_once, only_the_owner_pays)
+    checks = (sold_once, only_the_owner_pays if _may_retry(booking) else _pays_without_retries)
     sale = Scenario(name, nodes, until, Network(5), tuple(faults), checks, sync_ms=0)
     return Cast(__file__)(sale)
 

@@ -30,6 +30,12 @@ _FAULTS = (
 )
 #: A charge this close to the end of a run may still be confirmed or refunded.
 _SETTLE_MS = 1000
+_DAMAGE = {
+    "no overselling": "The show was oversold",
+    "one confirmation per order": "An order was confirmed a second time",
+    "only the owner pays": "An order got neither a seat nor a refund for its charge",
+    "no duplicate emails": "A duplicate email was sent",
+}
 
 
 def game_day(
@@ -64,11 +70,12 @@ def _owed(trace: Trace) -> list[tuple[float, str, str]]:
 def _violations(trace: Trace) -> dict[str, list[float]]:
     confirmed = _recorded(trace, "shop", "confirmed")
     owners = {order: at for at, order in confirmed}
+    received = [(row.time, row.data.event) for row in trace.select("deliver", kind="mail")]
     return {
         "no overselling": sorted(owners.values())[SEATS:],
         "one confirmation per order": runs.again(confirmed),
         "only the owner pays": [at for at, _, reason in _owed(trace) if not reason],
-        "no duplicate emails": runs.again(runs.mailed(trace)),
+        "no duplicate emails": runs.again(runs.mailed(trace)) or runs.again(received),
     }
 
 
@@ -76,10 +83,15 @@ def _violations(trace: Trace) -> dict[str, list[float]]:
 def _invariants(trace: Trace) -> Verdict:
     for name, times in _violations(trace).items():
         if times:
-            said = f"The invariant “{name}” was violated at {times[0]:,.0f} ms."
+            said = f"{_DAMAGE[name]} at {times[0]:,.0f} ms."
             return Verdict("invariants hold", "violated", said, times[0])
     if waiting := _owed(trace):
         return saga._unsettled("invariants hold", *waiting[0][1:])
+    if recent := saga._owed(trace):
+        said = (
+            f"No invariant is violated so far. The charge of order {recent[0]} is not settled yet."
+        )
+        return Verdict("invariants hold", "ok", said)
     return Verdict("invariants hold", "ok", "All invariants held.")
 
 
