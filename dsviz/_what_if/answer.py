@@ -61,7 +61,8 @@ def _of_checks(run: WhatIf) -> Iterator[Change]:
         elif number in run.excuses:
             rank, mark = Rank.EXCUSED_DAMAGE, Mark.MODEL
         elif now.status == "undecided" != was.status:
-            rank, mark = Rank.UNDECIDED, None
+            # An audit says what is stuck, which tells more than that a request waits.
+            rank, mark = Rank.UNDECIDED if number < len(run.checks) else Rank.NO_PROGRESS, None
         elif (now.status, was.status) == ("ok", "violated") and number < len(run.checks):
             text = f"This time, the same design avoids violating “{now.title}”."
             rank, mark = Rank.AVOIDED, None
@@ -112,7 +113,9 @@ def _explains_stall(run: WhatIf, limit: Limit, changes: list[Change]) -> bool:
     ]
     cuts = [one for one in run.added if is_permanent_cut(one, run.trace) and run.effects(one)]
     # A real system waits for those too, unless the limit is about them.
-    blocks = {*_own_down(run)} - {*limit.nodes} or {*cuts} - {*run.limits[limit]}
+    blocks = {*_own_down(run)} - {*(limit.nodes if limit.stays_down else ())} or {*cuts} - {
+        *run.limits[limit]
+    }
     if not stalls or blocks:
         return False
     other = run.without_limits([limit])
@@ -137,7 +140,7 @@ def _restartable(run: WhatIf, changes: list[Change]) -> list[str]:
 
 
 def _in_view(run: WhatIf, changes: list[Change], limit: Limit | None, room: int) -> list[Change]:
-    """Return the worst change. A second sentence relates it to the script's violation."""
+    """Return the worst change. A second sentence is added only for a check."""
     lead = replace(changes[0], mark=_mark(run, changes[0], limit))
     own = next(change for change in changes if change.mark is not Mark.STILL_FAILS)
     own = replace(own, mark=_mark(run, own, limit))
@@ -150,6 +153,8 @@ def _in_view(run: WhatIf, changes: list[Change], limit: Limit | None, room: int)
         options[:0] = [[lead, own], [brief if is_known else lead, own]]
     elif lead.rank > Rank.FAILED or not (limit or _own_down(run)):  # an outage avoids any violation
         options[:0] = [[lead, one] for one in changes[1:] if one.rank is Rank.AVOIDED]
+    if lead.rank is Rank.FAILED:  # what it has left in doubt
+        options[:0] = [[lead, one] for one in changes if one.rank is Rank.UNDECIDED][:1]
     for option in options:
         if sum(len(f"{one.text} {one.mark or ''}".split()) for one in option) <= room:
             return option

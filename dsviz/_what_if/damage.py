@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 
 from dsviz._what_if.effects import MESSAGES, receivers
@@ -43,7 +44,7 @@ def damage(subject: Subject, fault: Fault, until: float) -> list[Moment]:
     found = [moment for event in effects[:3] if (moment := _of_disk(subject, event))][:1]
     if isinstance(fault, Crash | PowerLoss | Pause) and effects:
         relevance = subject.relevance(hit) if hit else 0
-        missing = _interrupted(subject, fault)
+        missing = interrupted(subject, fault)
         if not missing and relevance < 2:
             missing = _unsent(subject, fault)
             if missing and hit and relevance and hit.time <= missing.at:
@@ -71,7 +72,7 @@ def _of_disk(subject: Subject, event: Event) -> Moment | None:
     return Moment(event.time, "Effect", sentence(text), (event.node,))
 
 
-def _interrupted(subject: Subject, fault: Fault) -> Moment | None:
+def interrupted(subject: Subject, fault: Fault) -> Moment | None:
     """Tell of a request that a node was working on when it stopped."""
     words = subject.run.words
     for op, request in subject.requests:
@@ -129,10 +130,11 @@ def _of_message(subject: Subject, fault: Fault, hit: Event) -> Moment:
     elif hit.what == "drop":
         reason = _DROPPED.get(hit.reason or "", f"{receiver} is down")
         text = f"{message} does not reach {receiver}, because {reason}"
-        drops = [e for e in run.effects(fault) if e.what == "drop" and subject.relevance(e)]
-        if kinds := Counter(event.data.kind for event in drops if event != hit):
-            most = joined([f"{count:,} “{kind}”" for kind, count in kinds.most_common(2)])
+        drops = [event for event in run.effects(fault) if event.what == "drop" and event != hit]
+        if kinds := Counter(event.data.kind for event in drops if subject.relevance(event)):
+            most = joined([f"{count:,} “{kind}”" for kind, count in kinds.most_common(4)])
             text += f". This fault also drops {most} message{'s' * (kinds.total() > 1)}"
+            text += ", among others" * (kinds.total() < len(drops) or len(kinds) > 4)
     elif isinstance(fault, Duplicate):
         text = f"{message} reaches {receiver} a second time"
     elif isinstance(fault, Corrupt):
@@ -168,6 +170,10 @@ def _first_difference(subject: Subject, fault: Fault) -> list[Moment]:
         for trace in (run.trace, run.without(fault))
     )
     for new, old in zip(now, before, strict=False):
+        if new.sent_at > (fault.ends or math.inf) > old.sent_at:
+            text = f"without this fault, {words.node(old.peer)} would now send "
+            text += f"{words.message(old.data)} to {words.node(old.node)}"
+            return [Moment(old.sent_at, "Effect", sentence(text), (old.peer, old.node))]
         sends = f"{words.node(new.peer)} sends {words.message(new.data)} to {words.node(new.node)}"
         late = new.sent_at - old.sent_at
         if (new.node, new.data.kind) != (old.node, old.data.kind):

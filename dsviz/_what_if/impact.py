@@ -12,7 +12,7 @@ from typing import Any
 from dsviz._what_if.leaders import elections
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.words import Words, is_read, ms, sentence
-from dsviz.check.causes import _answer
+from dsviz.check.causes import _answer, _invocation, _request
 from dsviz.draw.text import counted
 from dsviz.sim.faults import Restart
 from dsviz.trace import Operation, Trace
@@ -148,16 +148,19 @@ class _Requests:
             told = others if len(self.now) > _CROWD else new
             if status == "info" and any(op.result is not None for op in told):
                 fate = "had an unknown outcome"
-            elif status == "info" and all(op.return_ms is not None for op in others):
+            elif status == "info" and first.return_ms is not None:
                 fate = "got no answer in time"
             reason = f" ({self.words.value(first.result)})" if first.result is not None else ""
             text = f"{self._request(first)} {fate}{reason}"
             if len(self.now) > _CROWD:
                 instead = f", instead of {earlier:,}" if earlier else ""
                 text = f"{count:,} of {len(self.now):,} requests {fate}{instead}"
-            elif count > 1:
-                text += f", like {counted(count - 1, 'other request')}"
-            at = self.end if len(self.now) > _CROWD or count > 1 else first.return_ms or self.end
+            elif self._has_lost_answer(first):
+                text = f"{self._request(first)} was carried out, but got no answer"
+                text += f" ({len(new) - 1} more got none)" if new[1:] else ""
+            elif new[1:]:
+                text += f", like {counted(len(new) - 1, 'other request')}"
+            at = self.end if len(self.now) > _CROWD or new[1:] else first.return_ms or self.end
             yield Change(sentence(text), at, Rank.FAILED, first)
         # Any other client has decided against a request, or needed fewer retries.
         unable = {op.process for op in self.now if op.status == "info"}
@@ -170,6 +173,12 @@ class _Requests:
                 text = f"{missing:,} of {len(self.before):,} requests were never sent"
             yield Change(sentence(text), self.end, Rank.FAILED)
 
+    def _has_lost_answer(self, op: Operation) -> bool:
+        trace = self.run.trace
+        request = _request(trace, _invocation(trace, op.id))
+        lost = {event.data.re for event in trace.select("drop", op.process, "ok")}
+        return op.status == "info" and not is_read(op) and bool(request and request.data.id in lost)
+
     def _is_cut_short(self, op: Operation, was: Operation | None) -> bool:
         usual = _latency(was) if was and was.return_ms else 0.0
         is_recent = self.end - (op.call_ms or 0.0) < 2 * usual
@@ -179,7 +188,7 @@ class _Requests:
         """Return a sentence if the requests have stopped succeeding altogether."""
         last = max((op.return_ms or 0.0 for op in self.now if op.status == "ok"), default=0.0)
         missed = [op for op in self.before if op.status == "ok" and (op.call_ms or 0.0) > last]
-        if len(missed) < max(2, len(self.before) // 20):
+        if len(missed) < max(4, len(self.before) // 20):
             return ""
         since = f" since {ms(last)}" if last else ""
         faults = [fault for fault in self.run.added if not isinstance(fault, Restart)]
@@ -199,7 +208,9 @@ class _Requests:
             got = _difference(op.result, was.result, self.words, nouns.get(op.f, ""))
             more = f", and {len(other) - 1:,} more had another result" if len(other) > 1 else ""
             text = sentence(f"{self._request(op)} returned {got}{more}")
-            yield Change(text, op.return_ms or 0.0, rank, op)
+            new, old = (one.result if isinstance(one.result, tuple) else () for one in (op, was))
+            names = [x for x in new + old if isinstance(x, str) and new.count(x) != old.count(x)]
+            yield Change(text, op.return_ms or 0.0, rank, op, tuple(names[:1]))
 
     def delays(self) -> Iterator[Change]:
         """Yield the request that was held up most."""

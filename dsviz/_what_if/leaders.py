@@ -25,7 +25,8 @@ def elections(trace: Trace) -> list[tuple[float, str]]:
             standings = (STANDINGS.get(one) for one in own.values() if isinstance(one, str))
             changes.append((round(event.time, 3), event.node, "leader" in standings))
     found, leads = [], dict[str, bool]()
-    for time, node, now in sorted(changes, key=lambda change: change[0]):
+    lasting = {(time, node): now for time, node, now in changes}  # the last one of an instant
+    for (time, node), now in sorted(lasting.items()):
         if now and not leads.get(node):
             found.append((time, node))
         leads[node] = now

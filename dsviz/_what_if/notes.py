@@ -59,6 +59,7 @@ class Limit(Note):
     explains_stalls: bool = False
     excuses: bool = True  # false if a real system can fail in the same way
     permanent: bool = False  # it also holds for a cut that never ends
+    stays_down: bool = False  # it also explains a stall while one of its nodes is down
     needs_one_of: Sequence[str] = ()  # nodes, of which the real system needs one too
 
 

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left, insort
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import product
 
 from dsviz._what_if.damage import hit_by
 from dsviz._what_if.effects import MESSAGES, receivers
-from dsviz._what_if.subject import Moment, Subject
-from dsviz._what_if.words import sentence
+from dsviz._what_if.subject import HEARTBEATS, Moment, Subject
+from dsviz._what_if.words import ms, sentence
 from dsviz.sim.faults import (
     Fault,
 )
@@ -32,6 +33,33 @@ def reaction(subject: Subject, faults: Sequence[Fault], until: float) -> list[Mo
             if fault.at <= moment.at <= until:
                 found.setdefault(round(moment.at, 3), moment)
     return list(found.values())[:_MOST]
+
+
+def absence(subject: Subject, until: float) -> list[Moment]:
+    """Return the rarest messages of the original run that stop coming, for good or for a while."""
+    run, words = subject.run, subject.run.words
+    sent: dict[Route, list[float]] = {}
+    for event in run.trace.select(MESSAGES):
+        insort(sent.setdefault(_route(event), []), event.sent_at)
+    usual = [e for e in run.baseline.select(MESSAGES) if e.data.kind not in (*HEARTBEATS, "ok")]
+    kinds, routes = Counter(e.data.kind for e in usual), Counter(map(_route, usual))
+    gaps: dict[tuple[Route, int], list[Event]] = {}
+    for event in usual:
+        if run.since <= event.sent_at <= until and event.node != event.peer:
+            place = bisect_left(sent.get(_route(event), ()), event.sent_at)
+            gaps.setdefault((_route(event), place), []).append(event)
+    found = []
+    for (route, place), (first, *more) in gaps.items():
+        own = sent.get(route, [])
+        is_last = place == len(own) < min(routes[route], _RARE)
+        if is_last or len({event.sent_at for event in more}) >= _RARE:
+            text = f"in the original run, {words.node(first.peer)} now sends "
+            text += f"{words.message(first.data)} to {words.node(first.node)}. Here, none follows"
+            text += f" until {ms(own[place])}" if own[place:] else ""
+            moment = Moment(first.sent_at, "Missing", sentence(text), (first.peer, first.node))
+            found.append((bool(own), kinds[first.data.kind], moment, first.data.kind))
+    best = {one[3]: one for one in sorted(found, reverse=True)}  # of each kind
+    return [one[2] for one in sorted(best.values())[:2]]
 
 
 def _crashes(subject: Subject, fault: Fault, until: float) -> Iterator[Moment]:

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 
 from dsviz._what_if.leaders import elections
 from dsviz._what_if.run import WhatIf
-from dsviz._what_if.subject import Moment
+from dsviz._what_if.subject import RECORD, Moment
 from dsviz._what_if.words import ms, sentence
 from dsviz.draw.text import joined
 from dsviz.sim.faults import Cut, Fault, Partition, Pause, Restart
@@ -42,7 +42,13 @@ def _begins(run: WhatIf, fault: Fault) -> Fact:
 
 
 def _ends(run: WhatIf, fault: Fault) -> Iterator[Moment]:
-    if isinstance(fault, Partition | Cut | Pause) and fault.ends is not None and run.effects(fault):
+    resumes = [event.time for event in run.trace.select("resume")]
+    is_paused = isinstance(fault, Pause) and fault.ends in resumes  # a crash ends a pause early
+    if (
+        (isinstance(fault, Partition | Cut) or is_paused)
+        and fault.ends is not None
+        and run.effects(fault)
+    ):
         is_one_of_several = sum(type(other) is type(fault) for other in run.faults) > 1
         which = f" that began at {ms(fault.at)}" if is_one_of_several else ""
         text = sentence(f"{run.words.fault_noun(fault)}{which} ends")
@@ -55,7 +61,9 @@ def _restarts(run: WhatIf) -> Iterator[Fact]:
             gone = [
                 run.words.prose(record.text)
                 for record in records_in(run.trace)
-                if record.node == event.node and record.kind == "log" and record.text[:1].isalpha()
+                if record.node == event.node
+                and record.kind == "log"
+                and RECORD.fullmatch(record.text)
                 if record.since < record.until == round(event.time, 3)
             ]
             node = run.words.node(event.node)
@@ -66,10 +74,14 @@ def _restarts(run: WhatIf) -> Iterator[Fact]:
 
 def _elections(run: WhatIf) -> Iterator[Fact]:
     first_fault = min((fault.at for fault in run.faults), default=0.0)
-    for number, (at, id) in enumerate(elections(run.trace)):
+    won = elections(run.trace)
+    for number, (at, id) in enumerate(won):
         if at > (0 if number else first_fault):  # an undisturbed first election changes no leader
             node = run.words.node(id)
-            yield Moment(at, "New leader", sentence(f"{node} becomes the leader"), (id,)), node
+            text = f"{node} becomes the leader"
+            if number and won[number - 1][1] == id:
+                text += " again, after a time in which it did not lead"
+            yield Moment(at, "New leader", sentence(text), (id,)), node
 
 
 def _folded(run: WhatIf, facts: list[Fact], end: float, what: str) -> Iterator[Moment]:

@@ -7,15 +7,15 @@ from typing import Any
 
 from dsviz._what_if import causes
 from dsviz._what_if.answer import Answer
-from dsviz._what_if.damage import damage, hit_by
+from dsviz._what_if.damage import damage, hit_by, interrupted
 from dsviz._what_if.impact import Change, Mark, Rank
 from dsviz._what_if.leaders import elections
-from dsviz._what_if.reaction import reaction
+from dsviz._what_if.reaction import absence, reaction
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.skeleton import skeleton
 from dsviz._what_if.subject import Moment, Subject
 from dsviz.draw.text import counted
-from dsviz.sim.faults import Fault, Restart
+from dsviz.sim.faults import Crash, Fault, PowerLoss, Restart
 
 _MOST_FAULTS = 3  # whose effects are followed. The skeleton has all of them.
 
@@ -36,10 +36,16 @@ def story_of(run: WhatIf, answer: Answer, lamps: Sequence[dict[str, Any]]) -> li
             faults = [*found, *run.added] if is_last else found
         elif change.check is not None and change.rank is not Rank.AVOIDED:
             result = result._replace(text=run.words.prose(run.findings[change.check].sentence))
+        elif change.is_stall:
+            doubts = [one.text for one in answer.changes if one.rank is Rank.UNDECIDED]
+            result = result._replace(text=" ".join([change.text, *doubts[:1]]))
         if change is own and answer.limit:
             result = result._replace(text=f"{result.text} {answer.limit.text}")
         steps += [one for one in subject.moments(result.at) if one.at != result.at or not change.op]
         steps += _effects(subject, faults, result.at)
+        if change.is_stall or change.rank is Rank.DELAYED:
+            told = {one.at for one in steps}
+            steps += [one for one in absence(subject, result.at) if one.at not in told]
         results.append(result)
     results = _with_outcome(run, answer, sorted(results))
     end = results[-1].at
@@ -64,7 +70,8 @@ def _subject(run: WhatIf, change: Change, answer: Answer) -> Subject:
     if change.check is not None and change.mark:
         return Subject.of(run, run.unexcused[change.check])
     ops = [one.op for one in (change, *answer.changes) if one.op and one.rank < Rank.NOISE]
-    return Subject(run, ops[:1], names=change.names)
+    named = [op for op in run.trace.history() if op.value in change.names[:1]]
+    return Subject(run, (named or ops)[:1], names=change.names)
 
 
 def _violation(
@@ -77,7 +84,8 @@ def _violation(
     at = max([seen, *(fault.at for fault in found.faults)])
     if found.faults and at == found.faults[-1].at:  # a loss is final after the failover
         at = next((time for time, _ in elections(run.trace) if time > at), at)
-    text = f"The check “{verdict.title}” fails{'' if is_new else ', and does in the original run too'}."
+    also = "" if is_new else ", and does in the original run too"
+    text = f"The check “{verdict.title}” fails{also}."
     what = "" if is_new else change.text  # the answer may have had no room for it
     return Moment(at, "Violation", " ".join(filter(None, (text, what, why)))), found.faults
 
@@ -91,6 +99,12 @@ def _effects(subject: Subject, faults: Sequence[Fault], until: float) -> Iterato
         yield from damage(subject, fault, until)
     yield from reaction(subject, faults, until)
     for fault in (one for one in run.faults if one not in faults):
+        if (
+            isinstance(fault, Crash | PowerLoss)
+            and run.effects(fault)
+            and interrupted(subject, fault)
+        ):
+            yield from (one for one in damage(subject, fault, until) if one.at == fault.at)
         hit = hit_by(subject, fault, until)
         if hit and hit.what == "drop" and subject.relevance(hit) == 3:  # it hit the subject too
             yield from damage(subject, fault, until)[-1:]

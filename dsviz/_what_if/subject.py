@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
@@ -19,7 +20,7 @@ from dsviz.trace import Event, Message, Operation
 from dsviz.trace._records import records_in
 
 HEARTBEATS = ("heartbeat", "beat", "heard", "alive")  # as in player_parts/legend.js
-_RECORD = re.compile(r"(?:\b[A-Za-z]+|#)\d+\b")  # such as m2, T1 or #3
+RECORD = re.compile(r"(?:\b[A-Za-z]+|#)\d+\b")  # such as m2, T1 or #3
 
 
 class Moment(NamedTuple):
@@ -55,7 +56,7 @@ class Subject:
     @classmethod
     def of(cls, run: WhatIf, verdict: Verdict) -> Subject:
         """Return what a violation is about, which includes any record that its sentence names."""
-        names = [one for one in _RECORD.findall(verdict.sentence) if one not in run.trace.nodes]
+        names = [one for one in RECORD.findall(verdict.sentence) if one not in run.trace.nodes]
         history = run.trace.history()
         ops = [op for op in history if op.id in verdict.operations]
         written = {str(op.value) for op in history if op.status == "ok" and not is_read(op)}
@@ -106,7 +107,11 @@ class Subject:
         """Return how the subject got to where it is at `until` ms."""
         found = [moment for op in self.ops[:2] for moment in self._answered(op)]
         found = found or [*self._evidence()] or [*self._stored()]
-        return [*[moment for moment in found if moment.at <= until][-3:], *self._waits()]
+        return [
+            *[moment for moment in found if moment.at <= until][-3:],
+            *self._waits(),
+            *self._copies(),
+        ]
 
     def _waits(self) -> Iterator[Moment]:
         """Yield where a request arrived that its server never answered, although it stayed up."""
@@ -126,8 +131,30 @@ class Subject:
                 text = sentence(f"{text}, which gets no answer")
                 yield Moment(request.time, "Waiting", text, (op.process, request.node))
 
+    def _copies(self) -> list[Moment]:
+        """Return where a log got each copy of a record that it ends up with twice."""
+        logs: dict[tuple[str, str], list[Moment]] = {}
+        for one in records_in(self.run.trace) if self._names else ():
+            if one.kind == "log" and one.text == self._names[0] and one.until == math.inf:
+                own = logs.setdefault((one.node, one.title), [])
+                text = f"{self.run.words.node(one.node)} stores {one.text}{' again' * bool(own)}"
+                own.append(Moment(one.since, "Record", sentence(text), (one.node,)))
+        return min(
+            (own[:2] for own in logs.values() if own[1:]), key=lambda own: own[1].at, default=[]
+        )
+
     def _answered(self, op: Operation) -> Iterator[Moment]:
         words, answer = self.run.words, _answer(self.run.trace, op.id)
+        if op.status == "fail" and answer:
+            shown = [
+                e.data for e in self.run.trace.select("state", answer.peer, until=answer.sent_at)
+            ]
+            states = [one["state"] for one in shown if "state" in one]
+            why = "".join(
+                f" ({words.value(one)})" for one in ([op.result] if op.result else states[-1:])
+            )
+            text = sentence(f"{words.node(answer.peer)} refuses {words.request(op)}{why}")
+            yield Moment(answer.sent_at, "Refused", text, (op.process, answer.peer))
         if op.status != "ok" or op.return_ms is None:
             return
         server = answer.peer if answer else None

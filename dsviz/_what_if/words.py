@@ -105,7 +105,8 @@ class Words:
 
     def fault(self, fault: faults.Fault) -> str:
         """Return a fault as a clause: ``broker 2 crashes at 150 ms``."""
-        return str(_names.in_fault(self._phrases, fault, article=True))
+        text = str(_names.in_fault(self._phrases, fault, article=True))
+        return re.sub(r"[\d.]+e\+\d+", lambda number: f"{float(number[0]):,.0f}", text)
 
     def fault_noun(self, fault: faults.Fault) -> str:
         """Return a fault as a noun: ``the crash of broker 2``."""

@@ -182,6 +182,7 @@ def counted_once(trace: Trace) -> Verdict:
             event, said = damage
             return Verdict(name, "violated", said, event.time, (event.seq,))
         said = f"Only {total(trace)} of {2 * LENGTH} words are counted so far: {reason}."
+        said += " The logs still have the others, so another recovery can count them."
         return Verdict(name, "undecided", said)
     return Verdict(name, "violated", said, at)
 

@@ -73,10 +73,11 @@ def no_item_lost(trace: Trace) -> Verdict:
 
 
 def _writes_kept(trace: Trace) -> Verdict:
-    """Audit that no crash of the store, which has no disk, has erased an acknowledged change."""
+    """Audit that no crash of the store, whose data is in memory, has erased an acknowledged change."""
     name = "writes survive a crash"
     done = [op for op in trace.history() if op.f in ("write", "append") and op.status == "ok"]
-    has_disk = trace.select("write", node="store")  # the reader may have given it one
+    # The reader may have made it save more than its counter.
+    has_disk = any("last number" not in str(e.data) for e in trace.select("write", node="store"))
     for crash in () if has_disk else trace.select("crash", node="store"):
         for op in [op for op in done if (op.return_ms or 0.0) <= crash.time][-1:]:
             what = f"offer of the {op.value[0]}" if op.f == "write" else f"item {op.value}"

@@ -91,7 +91,8 @@ def _own_writes_are_seen(trace: Trace, since: float) -> Verdict:
     name = "own writes are seen"
     pairs = [(own, read) for own, read in missed(trace) if (read.return_ms or 0.0) >= since]
     if not pairs:
-        return Verdict(name, "ok", "Every client saw its own writes.")
+        period = f" from {since:,.0f} ms on" if since else ""
+        return Verdict(name, "ok", f"Every client saw its own writes{period}.")
     own, read = pairs[0]
     text = f"Client {read.process} did not find {read.key} at {read.return_ms:,.0f} ms, although "
     text += f"its write was acknowledged at {own.return_ms:,.0f} ms."
