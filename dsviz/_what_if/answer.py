@@ -44,7 +44,7 @@ def answer_of(run: WhatIf) -> Answer:
     which = f"{len(restartable)} nodes" if which and restartable[1:] else which
     room = MOST_WORDS - _BUTTON_WORDS - _RESTART_WORDS * bool(restartable)
     shown = _in_view(run, changes, limit, room - len(f"{is_down} {which}".split()))
-    details = [*_details(run, changes, shown), *([limit.text] if limit else [])]
+    details = [*_details(run, changes, shown), *([limit.text] if limit and limit.text else [])]
     label = f"Restart {which}".strip()
     return Answer(changes, shown, is_down and sentence(is_down), details, limit, restartable, label)
 

@@ -187,6 +187,8 @@ class WhatIf:
             met = [limit for limit in own if limit in self.limits]
             if met and self.is_due_to(own, number):
                 found[number] = next((one for one in met if self.is_due_to([one], number)), met[0])
+            elif getattr(verdict, "_model_limit", False):
+                found[number] = Limit("", permanent=True)  # the verdict's sentence says which
         return found
 
     def is_due_to(self, limits: Sequence[Limit], number: int) -> bool:

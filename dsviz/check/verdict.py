@@ -36,6 +36,8 @@ class Verdict:
     tag: str = ""
     #: The check looks only at the final state, so a player must not say that it holds so far.
     _final: bool = field(default=False, repr=False, compare=False)
+    #: It is undecided because the check has worked out that a real system would not have failed.
+    _model_limit: bool = field(default=False, repr=False, compare=False)
 
     @property
     def title(self) -> str:

@@ -182,8 +182,8 @@ def rack_failure(
             return Verdict(name, "ok", "Every partition has a leader and a large enough ISR.")
         real, limit = _model_limit(trace, placement)
         if not real:
-            text = f"No writes succeed on {_listed(stuck)}, but only because {limit}"
-            return Verdict(name, "undecided", text)
+            text = f"No writes succeed on {_listed(stuck)}. That is only because {limit}"
+            return Verdict(name, "undecided", text, _model_limit=True)
         text = f"No writes succeed on {_listed(real)}."
         if others := [number for number in stuck if number not in real]:
             text += f" They also fail on {_listed(others)}, but only because {limit}"
