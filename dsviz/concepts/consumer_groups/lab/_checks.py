@@ -7,7 +7,10 @@ from itertools import islice
 
 from dsviz.concepts.consumer_groups.lab import _attacks as attacks
 from dsviz.concepts.consumer_groups.lab._assignment_properties import dealt_well
-from dsviz.concepts.consumer_groups.lab._coordinator_situations import _dies_after_joining
+from dsviz.concepts.consumer_groups.lab._coordinator_situations import (
+    _MANY_GENERATIONS,
+    _dies_after_joining,
+)
 from dsviz.concepts.consumer_groups.lab._properties import (
     ALL,
     COMMITS,
@@ -52,6 +55,10 @@ def _progress(classes: Classes, seeds: Seeds) -> Iterator[Case]:
     yield _dies_after_joining(classes, seeds[0])
 
 
+def _late_restarts(classes: Classes, seed: int) -> Iterator[Case]:
+    return (build(classes, seed) for build in _MANY_GENERATIONS)
+
+
 def _hidden(classes: Classes, seeds: Seeds) -> Iterator[Case]:
     """Each seed brings one directed case, drawn by lot, and a random one."""
     yield from dealt_in_groups(classes, seeds[0])
@@ -86,7 +93,7 @@ GRADED = (
         "the coordinator restarts",
         1,
         RESTARTED,
-        _at_first(restart_cases, attacks.at_coordinator),
+        _at_first(restart_cases, attacks.at_coordinator, _late_restarts),
         GROUP,
     ),
     Check(

@@ -147,12 +147,30 @@ def commits(trace: Trace) -> Verdict:
             excused = any(act.time <= stop <= act.time + 500 for stop in stops)
             if status is not None or not (excused or act.time > trace.duration - 500):
                 wrong = _wrong_answer(book, act, status, before)
+            if wrong and status in STATUS[1:] and _became_stale(trace, act):
+                wrong = None
         elif act.node == "coord" and act.what == "sent" and act.msg.kind == "assign":
             wrong = _wrong_offset(book, offsets, act.time, act.msg)
         if wrong is not None:
             return broken(name, wrong, act.time, act.seq)
         book.see(act)
     return Verdict(name, "ok", "The owners' commits were stored, and stale ones were rejected.")
+
+
+def _became_stale(trace: Trace, commit: Act) -> bool:
+    """Whether a new generation began before the commit's timely answer, and its sender kept the
+    partition. It can then commit again, whereas the last commit of a handover would be lost."""
+    history, request = acts(trace), commit.msg
+    kept = False
+    for act in history[history.index(commit) :]:
+        msg = act.msg
+        if act.what != "sent" or act.node != "coord" or msg.dst != request.src:
+            continue
+        if msg.kind == "assign" and msg.generation > request.generation:
+            kept = kept or request.partition in msg.offsets
+        elif msg.kind == "committed" and msg.re == request.id:
+            return kept and act.time <= commit.time + 500
+    return False
 
 
 def _wrong_answer(book: Book, act: Act, status: str | None, before: int) -> str | None:

@@ -6,8 +6,11 @@ is swept. All times are ms.
 
 from __future__ import annotations
 
+from functools import partial
+
 from dsviz.concepts.consumer_groups.lab._cluster import (
     AFTER,
+    CALM,
     CHANGE,
     NEVER,
     SLOW_SYNC,
@@ -189,3 +192,19 @@ def killed(classes: Classes, seed: int) -> Case:
     name = _TEXT.name("killed")
     scenario = coordinated(classes, name, partners(3), at + 3800 + AFTER, *faults)
     return Case(name, scenario, seed, _TEXT.hint("coordinator-recovery"))
+
+
+def _power_after_changes(classes: Classes, seed: int, generations: int) -> Case:
+    """The coordinator loses power after one join or leave for each of these generations."""
+    members = partners(2, commits=False)  # an offset's sync could also save the generation
+    members["c3"] = Partner(starts=NEVER, commits=False)
+    *changes, at = (100.0 * number for number in range(2, generations + 1))
+    ops = [Op("go" if n % 2 else "come", "", to="c3", at=when) for n, when in enumerate(changes)]
+    faults = (PowerLoss("coord", at=at), Restart("coord", at=at + 400))
+    name = f"the coordinator loses power after {generations} changes to the group"
+    scenario = coordinated(classes, name, members, at + 400 + CALM, *faults, ops=ops)
+    return Case(name, scenario, seed, _TEXT.hint("coordinator-recovery"))
+
+
+# Each ends just past a round number, where a reservation of generations has to be renewed.
+_MANY_GENERATIONS = tuple(partial(_power_after_changes, generations=n) for n in (11, 101))

@@ -13,7 +13,12 @@ SAVED = "state is saved before it is announced"
 
 
 def saves_before_announcing(trace: Trace) -> Verdict:
-    """Check that a synced write precedes each new generation and each acknowledged new offset."""
+    """Check that a synced write precedes each new generation and each acknowledged new offset.
+
+    One write can reserve many generations, and a trace does not show how many. So any save since
+    the last start counts, and `_power_after_changes` exposes a reservation that has run out.
+    """
+    started = 0.0
     generation, changed = 0, 0.0  # the newest one, and when it was announced
     commits: dict[int, Step] = {}  # by message id
     arrived: dict[tuple[Any, Any], float] = {}  # by partition and offset
@@ -21,12 +26,14 @@ def saves_before_announcing(trace: Trace) -> Verdict:
     for step, saved in with_last_save(trace) if ours(trace) else ():
         if step.node != "coord":
             continue
-        if step.receives("commit"):
+        if step.what == "start":
+            started = step.time
+        elif step.receives("commit"):
             commits[step.data.id] = step
             arrived.setdefault((step.data.partition, step.data.offset), step.time)
         elif step.sends("assign") and step.data.generation > generation:
             generation = step.data.generation
-            if saved < changed:
+            if saved < min(changed, started):
                 did = f"announced generation {generation}"
                 return step.violates(SAVED, did, "before that generation was on its disk")
             changed = step.time

@@ -328,6 +328,7 @@ PERSIST = _step(
     coordinator.killed,
     partial(coordinator.power_in_barrier, step=1),
     partial(coordinator.power_at_commit, step=0),
+    *coordinator._MANY_GENERATIONS,
 )
 
 CHECKS = (PROCESS, REVOKE, OUTDATED, STICKY, JOIN, BARRIER, SESSION, FENCE, RESEND, PERSIST)
