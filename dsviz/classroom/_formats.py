@@ -16,6 +16,7 @@ PARTICIPANT = re.compile(r"(\D+?)\s*(\d+)")
 _NUMBER = re.compile(r"\d+([.,]\d+)?")
 _ID = re.compile(r"#?[A-Za-z]{0,3}\d{3,}[A-Za-z]?|\S+@\S+")
 _LONGEST_EXPORT_S = 600
+_EARLIEST_EXPORT = 1_700_000_000  # November 2023, before any class took this course
 _MODIFIED = re.compile(r"-|.*\d{4}.*\d\d.*")  # a date and a time, or a dash for "never"
 
 
@@ -63,10 +64,11 @@ def are_emails(column: Sequence[str]) -> bool:
 
 
 def is_export_time(column: Sequence[str]) -> bool:
-    """Whether a column has Unix times that are close together. Moodle takes one for each row."""
+    """Whether a column has recent Unix times that are close together, one for each row."""
     if not column or not all(re.fullmatch(r"1\d{9}", cell) for cell in column):
         return False
-    return int(max(column)) - int(min(column)) <= _LONGEST_EXPORT_S
+    first, last = int(min(column)), int(max(column))
+    return first >= _EARLIEST_EXPORT and last - first <= _LONGEST_EXPORT_S
 
 
 def is_moodle_gradebook(rows: Rows) -> bool:

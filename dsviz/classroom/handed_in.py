@@ -18,7 +18,7 @@ from nbconvert.exporters.exporter import ResourcesDict
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
 from dsviz.classroom.packed import CannotUnpack
-from dsviz.classroom.resubmissions import _stamped, forget_if_changed
+from dsviz.classroom.resubmissions import _NEEDS_REVIEW, _stamped, forget_if_changed
 from dsviz.classroom.students import NoNotebook, notebook_at, plain_name, standing_for
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
@@ -106,6 +106,8 @@ class SubmissionExporter(NotebookExporter):
         course, about = self.parent.coursedir, resources["nbgrader"]
         if not getattr(self.parent, "_sanitizing", False):
             graded, resources = super().from_filename(filename, resources=resources, **kw)
+            if resources.get(_NEEDS_REVIEW):  # without a stamp, the next run grades it again
+                return graded, resources
             where = (course.submitted_directory, about["student"], about["assignment"])
             handed_in = Path(course.format_path(*where)) / Path(filename).name
             return _stamped(graded, handed_in, self._how), resources

@@ -3,7 +3,7 @@
 How the folder may be laid out is said in `dsviz.classroom.students`.
 
 Every result is stored as soon as it is there, under a key made of what it depends on: a second run
-grades only what is new or has changed. Links are not followed.
+grades only what is new, has changed or needs a review. Links are not followed.
 """
 
 from __future__ import annotations
@@ -115,9 +115,10 @@ def grade_folder(
         task, key = task_of(student, path, root, secret, thorough)
         done = stored(out, str(path.relative_to(root)), key)
         if done is None and not thorough:  # a thorough result includes the normal one
-            done = stored(
-                out, str(path.relative_to(root)), task_of(student, path, root, secret, True)[1]
-            )
+            longer = task_of(student, path, root, secret, True)
+            done = _saved(out, str(path.relative_to(root)), longer[1])
+            if done and done.get("needs_review"):  # a normal grade could miss what this one found
+                (task, key), done = longer, None
         if done is None and isinstance(task, Task):
             waiting[place] = (task, key)
             continue
@@ -186,8 +187,14 @@ def results_name(file: str) -> str:
 def stored(out: Path, file: str, key: str) -> Row | None:
     """Return the row that an earlier run stored for the same content, or None.
 
-    One from before bubblewrap was there is made again.
+    One from before bubblewrap was there is made again, and so is one that needs a review,
+    because a faster machine may complete its search.
     """
+    row = _saved(out, file, key)
+    return None if row is None or row.get("needs_review") else row
+
+
+def _saved(out: Path, file: str, key: str) -> Row | None:
     try:
         row = json.loads((out / "results" / f"{results_name(file)}.json").read_text("utf-8"))
     except (OSError, ValueError):
@@ -227,7 +234,8 @@ def _write(path: Path, text: str) -> None:
 def write_csv(rows: Iterable[Row], path: Path) -> None:
     """Write what happened to each notebook: one line each."""
     names = ("student", "lab", "points", "max", "status", "reason", "file", "feedback", "late")
-    _write_lines(path, names, ([row.get(name) for name in names] for row in rows))
+    lines = ([*map(row.get, names), "review" if row.get("needs_review") else ""] for row in rows)
+    _write_lines(path, (*names, "needs_review"), lines)
 
 
 def write_grades(rows: Iterable[Row], path: Path) -> None:

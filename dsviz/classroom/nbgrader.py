@@ -15,6 +15,7 @@ from typing import Any
 
 from nbconvert.preprocessors import ClearMetadataPreprocessor
 from nbformat.v4 import new_output
+from nbgrader.api import Gradebook
 from nbgrader.converters import GenerateAssignment
 from nbgrader.preprocessors import (
     AssignLatePenalties,
@@ -30,12 +31,12 @@ from traitlets import Bool, Unicode
 from dsviz.classroom.course import secret_in
 from dsviz.classroom.feedback import framed, page
 from dsviz.classroom.handed_in import SubmissionExporter
-from dsviz.classroom.resubmissions import ReleaseFeedback
+from dsviz.classroom.resubmissions import _NEEDS_REVIEW, ReleaseFeedback
 from dsviz.classroom.students import standing_for, submission_at
 from dsviz.errors import DsvizError
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import Lab, Mark, table
+from dsviz.grading.lab import Lab, Mark, Result, table
 from dsviz.grading.release import STUB, ClearLabSolutions
 from dsviz.grading.submission import Submission
 from dsviz.grading.variant import variant
@@ -64,9 +65,22 @@ class JudgeExecute(NbGraderPreprocessor):
         # Of several notebooks the best one counts, as in the grades of `dsviz grade`.
         graded = [(grade(submission), submission) for submission in handed_in]
         result, submission = max(graded, key=lambda pair: pair[0].points)
+        # A review may raise the points of a notebook that is not the best one yet.
+        if unclear := [one for one, _ in graded if one.to_dict().get("needs_review")]:
+            self._ask_for_review(about, unclear[0])
+            resources[_NEEDS_REVIEW] = True
         notes = ". ".join(result.notes)
         html = page(result, submission.lab.title, about["student"], f"{about['notebook']}.ipynb")
         return self._filled(nb, submission.lab, list(result.marks), notes, html), resources
+
+    def _ask_for_review(self, about: dict[str, str], result: Result) -> None:
+        """Warn, and flag the submission. Instructors set flags too, so only they remove one."""
+        student, lab = about["student"], about["assignment"]
+        notes = ". ".join(result.notes)
+        self.log.warning("Review %s's grade for %s by hand. %s.", student, lab, notes)
+        with Gradebook(about["db_url"]) as book:
+            book.find_submission_notebook(about["notebook"], lab, student).flagged = True
+            book.db.commit()
 
     def _handed_in(self, about: dict[str, str]) -> list[Submission]:
         """Read the files themselves, as `dsviz grade` does, and not what nbgrader made of them."""

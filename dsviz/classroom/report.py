@@ -35,6 +35,7 @@ def write_report(rows: Sequence[Row], out: Path) -> Path:
     template = jinja2.Template(_TEMPLATE.read_text("utf-8"), autoescape=True, trim_blocks=True)
     page = template.render(
         labs=[_section(lab, best[lab], out) for lab in sorted(best)],
+        reviews=[row for row in rows if row.get("needs_review")],
         tokens={name: "".join(f"--{k}: {v};" for k, v in TOKENS[name].items()) for name in TOKENS},
         player_css="\n".join(sheet.read_text("utf-8") for sheet in PLAYER_STYLES),
         script=player_script().replace("</script", "<\\/script"),

@@ -19,6 +19,7 @@ from dsviz.errors import DsvizError
 from dsviz.grading._fingerprint import fingerprint
 
 _STAMP = "dsviz_graded"
+_NEEDS_REVIEW = "dsviz_needs_review"  # a key of nbgrader's resources
 
 
 def forget_if_changed(course: Any, notebook: Path, _how: str = "", _force: bool = False) -> None:
@@ -29,7 +30,7 @@ def forget_if_changed(course: Any, notebook: Path, _how: str = "", _force: bool 
     graded = Path(course.format_path(course.autograded_directory, student, lab))
     try:
         stamp = json.loads((graded / notebook.name).read_bytes())["metadata"][_STAMP]
-    except (OSError, ValueError, KeyError):  # the grading was cut off, or an earlier release's
+    except (OSError, ValueError, KeyError):  # cut off, to be reviewed, or an earlier release's
         stamp = None
     if _force or stamp != _digest(notebook, _how):
         feedback = Path(course.format_path(course.feedback_directory, student, lab))

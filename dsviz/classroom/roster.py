@@ -233,7 +233,9 @@ class Roster:
         if has("Username", "Availability") or _formats.is_blackboard(self.head):
             return BLACKBOARD
         in_english = has("Email address", "Last downloaded from this course")
-        return MOODLE if in_english or _formats.is_moodle_gradebook(self.rows) else ""
+        # Consecutive student ids of ten digits look like the times of an export.
+        by_layout = _formats.is_moodle_gradebook(self.rows) and not any(map(_role, self.head[-1:]))
+        return MOODLE if in_english or by_layout else ""
 
     def _roles(self) -> list[str]:
         """Say what each column holds: by its heading, or else by its position or its cells."""

@@ -90,3 +90,18 @@ def test_a_groups_feedback_has_the_groups_number_unless_that_could_be_a_students
     assert "only Moodle's own download" in feedback(tmp_path, folders, roster)
     points[1] = (student("Team 2", "5"), 9)
     assert feedback(tmp_path, points, roster) == {"Team 1_6": 6, "Team 2_5": 9}
+
+
+@pytest.mark.parametrize(
+    ("heading", "first"),
+    [("Student ID", 1120230001), ("Student ID", 1720230001), ("学号", 1120230001)],
+)
+def test_student_ids_are_not_the_times_of_an_export(heading, first, tmp_path):
+    rows = (f"Ada,Byron,a@x.org,A,{first}", f"Ben,Ito,b@x.org,B,{first + 1}")
+    roster = roster_of(tmp_path, f"First name,Last name,Email,Section,{heading}", *rows)
+    assert roster.platform != MOODLE
+    fill(roster, {ADA: {FIRST: 7}}, tmp_path / "out.csv")
+    assert [",".join(row) for row in table(tmp_path / "out.csv")[1:]] == [
+        f"{rows[0]},7",
+        f"{rows[1]},",
+    ]

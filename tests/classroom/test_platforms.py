@@ -207,7 +207,7 @@ def test_canvas_gets_a_file_and_late_work_is_flagged(graded, tmp_path):
         ["itoben", "88002", "", "2"],
         ["liwei", "88003", "", "0"],
     ]
-    assert [line[-1] for line in table(tmp_path / "graded/marks.csv")] == ["late", "late", ""]
+    assert [line[-2] for line in table(tmp_path / "graded/marks.csv")] == ["late", "late", ""]
 
 
 def test_two_moodle_assignments_give_one_line_per_student_and_a_worksheet_each(graded, tmp_path):

@@ -12,6 +12,7 @@ from dsviz import DsvizError
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import all_labs, lab_named
 from dsviz.grading.properties import no_errors
+from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import source_of, submitted
 
 LAB = lab_named("00-your-first-node")
@@ -59,3 +60,24 @@ def test_released_given_code_is_replaced_unless_the_student_changed_it(release):
     edited = submitted(notebooks[slug], all_labs()[slug])
     assert "mine = 1" in "".join(edited.cells.values())
     assert "so your version is graded" in edited.notes[0]
+
+
+@pytest.mark.parametrize("is_old", [False, True])
+@pytest.mark.parametrize(
+    ("slug", "base", "heir"),
+    [
+        ("10-cqrs", "Database", "ReadModelBase"),
+        ("23-caching", "Service", "RelayBase"),
+        ("C-ordering-service", "Subscriber", "SagaBase"),
+    ],
+)
+def test_given_classes_inherit_the_students_edit_of_their_base(slug, base, heir, is_old):
+    notebook = json.loads((ROOT / "solutions" / slug / f"{slug}.ipynb").read_bytes())
+    [given] = [cell for cell in notebook["cells"] if cell["id"] == "given"]
+    head, heirs_head = f"class {base}(Node):\n", f"class {heir}({base}):\n"
+    source = source_of(given).replace(head, f"MINE = (\n1); TWO = 2\n{head}    mine = MINE\n")
+    source = source.replace(heirs_head, heirs_head + '    "Old words."\n' * is_old)
+    given["source"] = f"{source}\n{heir}.later = TWO"
+    graded = executed(compiled(submitted(notebook, lab_named(slug)).code()))[heir]
+    assert (graded.mine, graded.later) == (1, 2)
+    assert graded.__doc__ != "Old words."

@@ -8,7 +8,7 @@ from typing import TypeVar
 
 from dsviz.check.verdict import Verdict
 from dsviz.sim.faults import Crash, Delay, Duplicate, PowerLoss, Reorder, Restart
-from dsviz.trace import Trace
+from dsviz.trace import Operation, Trace
 
 Judge = TypeVar("Judge", bound=Callable[..., Verdict])
 
@@ -17,13 +17,40 @@ def is_livelock(trace: Trace, since: float) -> bool:
     """Whether the events from `since` ms on achieved nothing, although no fault prevented it."""
     if trace.duration == since:
         return True
-    history = trace.history()
-    if any(op.status == "ok" and (op.return_ms or 0.0) >= since for op in history):
-        return False
-    is_waiting = any(op.status == "info" and (op.call_ms or 0.0) < since for op in history)
-    return is_waiting and not any(
-        at < trace.duration and since < end for at, end in _outages(trace)
-    )
+    answers = _answer_times(trace)
+    last_answer = max((time for _, time in answers), default=-inf)
+    excuses = [*_outages(trace), *_long_delays(trace, trace.duration - since)]
+
+    def is_excused(start: float) -> bool:
+        return any(at < trace.duration and start < end for at, end in excuses)
+
+    def is_waiting(op: Operation) -> bool:
+        called = op.call_ms or 0.0
+        if op.status != "info" or called >= since or (op.process, op.return_ms) in answers:
+            return False
+        if op.return_ms is None or op.return_ms >= since:
+            return True
+        # The clients may all have timed out long before a livelock uses up the run's events.
+        return last_answer < op.return_ms and not is_excused(called)
+
+    return last_answer < since and not is_excused(since) and any(map(is_waiting, trace.history()))
+
+
+def _answer_times(trace: Trace) -> set[tuple[str | None, float]]:
+    """Return which clients were told an outcome, and when. Their own timeouts do not count."""
+    return {
+        (event.node, event.time)
+        for status in ("ok", "fail", "info")
+        for event in trace.select(status)
+        if status == "ok" or (event.cause >= 0 and trace.event(event.cause).what == "deliver")
+    }
+
+
+def _long_delays(trace: Trace, wait: float) -> Iterator[tuple[float, float]]:
+    """Yield the periods in which a fault can add `wait` ms to a round trip."""
+    for fault in trace.faults:
+        if isinstance(fault, Delay | Reorder) and 2 * fault.ms >= wait:
+            yield fault.at, inf if fault.ends is None else fault.ends + fault.ms
 
 
 def _outages(trace: Trace) -> Iterator[tuple[float, float]]:
@@ -53,6 +80,9 @@ def is_final(verdict: Verdict, trace: Trace) -> bool:
     if any(
         at <= time <= end for at, end in _outages(trace) for time in (verdict.at, trace.duration)
     ):
+        return False
+    delays = (fault for fault in trace.faults if isinstance(fault, Delay | Reorder))
+    if any(one.at <= verdict.at and trace.duration < (one.ends or 0.0) for one in delays):
         return False
     waiting = {op.id for op in trace.history() if op.return_ms is None}
     return verdict.at < trace.duration and waiting.isdisjoint(verdict.operations)

@@ -155,7 +155,19 @@ def _copies_of(given: list[Statement], cells: list[Cell]) -> tuple[int, set[Stat
                 copies.add(one)
             elif place > home:
                 changed |= one.binds
+    if cells:
+        copies -= _built_on_edits(given, cells[home], copies)
     return home, copies
+
+
+def _built_on_edits(given: list[Statement], cell: Cell, copies: set[Statement]) -> set[Statement]:
+    """Return the copies in a cell that need a given class or function that is edited there.
+
+    They have to run again, or a given class would keep the original as its base.
+    """
+    edited = {one.defines for one in cell.parts if one.defines and one not in copies}
+    edited &= {one.defines for one in given}
+    return {one for one in copies.intersection(cell.parts) if edited & needed(one.uses, given)[1]}
 
 
 def _placed(

@@ -69,11 +69,28 @@ class GivenCell:
         return [one for one in new if own.isdisjoint(one.binds)] if self._old else []
 
     def updated(self) -> str:
-        """Return the cell with today's given code in place of the old, and then the student's."""
+        """Return the cell with today's given code in place of the old."""
         if not self._old:
             return self._cell.source
-        own = self._cell.without(self._current | self._old).strip()
-        return f"{self._lab.given}\n\n{own}" if own else self._lab.given
+        own = self._cell.without(self._current | self._old)
+        if not own.strip():
+            return self._lab.given
+        # The order matters, because a given class may inherit from one that the student edited.
+        # An edit follows today's statement, since it may extend that or define only some names.
+        lines, today = own.split("\n"), self._lab.given.splitlines()
+        known = self._current | self._old | self._edited
+        before: list[list[str]] = [[] for _ in lines]
+        start = place = taken = 0
+        for one in self._cell.parts:
+            if not one.node.col_offset:  # nothing can be inserted after a semicolon
+                start = one.lines.start
+            if one in known:
+                end = max(new.lines.stop for new in self._today if new.binds & one.binds)
+                before[start] += today[taken:end]
+                place, taken = start, max(taken, end)
+        before[place] += today[taken:]
+        merged = ("\n".join([*new, line]) for new, line in zip(before, lines, strict=True))
+        return "\n".join(merged).strip()
 
 
 @cache
