@@ -1,7 +1,8 @@
 """The invariants of lab 07, checked on messages and disks, so that any design can be judged.
 
 A token names a set of changes, and that set determines the cart. So every read can be checked
-exactly, whatever the clients do.
+exactly, whatever the clients do. Rule 8 lets a change take effect at any time between its arrival
+and its acknowledgment, so where that time matters, either outcome is accepted.
 """
 
 from __future__ import annotations
@@ -39,14 +40,6 @@ LABELS = {
 Token = Mapping[str, int]
 
 
-class Change(NamedTuple):
-    """An add or a removal, with what its replica had seen by then."""
-
-    kind: str
-    item: Any
-    token: Token
-
-
 def wrong_cart(missing: bool, removed: bool) -> str:
     """Return the property that an item violates if it is `missing`, or else present."""
     if not missing:
@@ -54,15 +47,67 @@ def wrong_cart(missing: bool, removed: bool) -> str:
     return ADD_WINS if removed else NOT_LOST
 
 
-def cart_of(changes: Mapping[tuple[str, int], Change]) -> set[Any]:
-    """Return the items that have an add which none of the removals had seen."""
-    removals = [one for one in changes.values() if one.kind == "remove"]
-    return {
-        add.item
-        for (site, number), add in changes.items()
-        if add.kind == "add"
-        and not any(r.item == add.item and r.token.get(site, 0) >= number for r in removals)
-    }
+class _Acknowledged(NamedTuple):
+    """A change, with the vectors between which it took effect at `site`."""
+
+    site: str
+    kind: str
+    item: Any
+    before: Token
+    after: Token
+
+
+class _Ledger:
+    """The changes of each replica. Those that are acknowledged together can share a token."""
+
+    def __init__(self) -> None:
+        self.last: dict[str, int] = defaultdict(int)  # by site: its count in its last `ok` of one
+        self.most: dict[str, int] = defaultdict(int)  # by site: the highest that its count can be
+        self._open: dict[str, dict[int, tuple[int, Token]]] = defaultdict(dict)
+        self._done: dict[tuple[str, int], _Acknowledged] = {}  # by site and a possible number
+
+    def receive(self, step: Step, has: Token) -> None:
+        """Note a change that arrives at a replica which `has` at least these changes."""
+        self._open[step.node][step.data.id] = step.event, dict(has)
+        self.most[step.node] += 1
+
+    def crash(self, site: str) -> None:
+        """Give up on the open changes. `most` still counts them, because they may be saved."""
+        self._open.pop(site, None)
+
+    def acknowledge(self, step: Step, request: Message, token: Token) -> bool:
+        """Record a change, and return whether the token leaves it a number of its own."""
+        site, count = step.node, token.get(step.node, 0)
+        event, before = self._open[site].pop(request.id)
+        free = [
+            n for n in range(before[site] + 1, self.most[site] + 1) if (site, n) not in self._done
+        ]
+        if not free or not max(free[0], self.last[site]) <= count <= self.most[site]:
+            return False
+        if event == step.event:  # nothing was merged in between
+            before = {**token, site: before[site]}
+        self._done[site, free[0]] = _Acknowledged(site, request.kind, request.value, before, token)
+        self.last[site] = count
+        self.most[site] = min(self.most[site], count + len(self._open[site]))
+        return True
+
+    def wrong_item(self, token: Token, shown: set[str]) -> tuple[str, bool] | None:
+        """Return an item that is wrongly missing or shown, and whether it was ever removed."""
+        covered = [c for c in self._done.values() if c.after[c.site] <= token.get(c.site, 0)]
+        if len(covered) < sum(token.values()):
+            return None  # it includes a change that no acknowledgment has identified
+        removals: dict[Any, list[_Acknowledged]] = defaultdict(list)
+        for change in covered:
+            if change.kind == "remove":
+                removals[change.item].append(change)
+        required, allowed = set(), set()
+        for site, kind, item, before, after in covered:
+            if kind == "add" and all(r.before.get(site, 0) < after[site] for r in removals[item]):
+                allowed.add(item)
+                if all(r.after.get(site, 0) <= before[site] for r in removals[item]):
+                    required.add(item)
+        wrong = required - shown or shown - allowed
+        return (min(wrong), bool(removals[min(wrong)])) if wrong else None
 
 
 def replies_are_true(trace: Trace) -> Verdict:
@@ -90,9 +135,7 @@ class _Sites:
 
     def __init__(self) -> None:
         self.saved = Saved()
-        self.changes: dict[tuple[str, int], Change] = {}  # by site and number
-        self.numbers: dict[str, int] = defaultdict(int)  # by site: the last that it announced
-        self.unsure: dict[str, int] = defaultdict(int)  # changes that a power loss interrupted
+        self.ledger = _Ledger()
         self.merged: dict[str, dict[str, int]] = defaultdict(dict)  # by site, since its start
         self.open: dict[int, Message] = {}
         self.ready: dict[int, Step] = {}  # since when an open request can be answered
@@ -112,8 +155,9 @@ class _Sites:
         self.saved.follow(step)
         if step.what == "crash":
             self.merged.pop(site, None)
+            self.ledger.crash(site)
             for number in [number for number, one in self.open.items() if one.dst == site]:
-                self.unsure[site] += self.open.pop(number).kind != "read"
+                del self.open[number]
                 self.ready.pop(number, None)
         elif step.what == "deliver" and msg.kind != "ok":
             self._receive(step, msg)
@@ -134,7 +178,9 @@ class _Sites:
         elif msg.kind in ("add", "remove", "read"):
             self.open[msg.id] = msg
             self.saved.learn(site, [msg.id])
-        seen = merged | {site: self.numbers[site]}
+        seen = merged | {site: self.ledger.last[site]}
+        if msg.kind in ("add", "remove"):
+            self.ledger.receive(step, seen)
         for number, one in self.open.items():
             if one.dst == site and (one.kind != "read" or not _lacks(seen, one.token)):
                 self.ready.setdefault(number, step)
@@ -149,15 +195,13 @@ class _Sites:
         return step.violation(MERGED, said)
 
     def _change(self, step: Step, request: Message, token: Token) -> Verdict | None:
-        site, number, last = step.node, token.get(step.node, 0), self.numbers[step.node]
+        site, number, last = step.node, token.get(step.node, 0), self.ledger.last[step.node]
         said = f"{site} acknowledged the {request.kind} of {request.value} at {step.time:,.0f} ms"
         if not self.saved.has(site, request.id):
             return step.violation(SAVED, f"{said} without having saved it")
-        if not last < number <= last + 1 + self.unsure[site]:
+        if not self.ledger.acknowledge(step, request, token):
             said += f" with the number {number}, although its previous change had the number {last}"
             return step.violation(NUMBERED, said)
-        self.numbers[site], self.unsure[site] = number, 0
-        self.changes[site, number] = Change(request.kind, request.value, token)
         return None
 
     def _read(self, step: Step, request: Message, token: Token) -> Verdict | None:
@@ -165,18 +209,34 @@ class _Sites:
         if other := _lacks(token, request.token):
             said += f" with {token.get(other, 0)} changes of {other}, although that client had "
             return step.violation(WAITS, f"{said}seen {request.token[other]}")
-        covered = {key: one for key, one in self.changes.items() if key[1] <= token.get(key[0], 0)}
-        if len(covered) < sum(token.values()):
-            return None  # it includes a change that was never acknowledged
-        cart = cart_of(covered)
         shown = set(map(str, field(step.data, "value", tuple | list | frozenset | set) or ()))
-        if missing := cart - shown:
-            item = min(missing)
+        wrong = self.ledger.wrong_item(token, shown)
+        if wrong is None:
+            return None
+        item, removed = wrong
+        if item in shown:
+            said += f" with {item}, although its token covers no add of it that was not removed"
+        else:
             said += f" without {item}, although its token covers an add of it that no "
-            removed = any(one[:2] == ("remove", item) for one in covered.values())
-            verdict = step.violation(CART, f"{said}removal had seen")
-            return replace(verdict, label=wrong_cart(missing=True, removed=removed))
-        if extra := shown - cart:
-            said += f" with {min(extra)}, although its token covers no add of it that was not "
-            return replace(step.violation(CART, f"{said}removed"), label=STAYS_REMOVED)
-        return None
+            said += "removal had seen"
+        return replace(step.violation(CART, said), label=wrong_cart(item not in shown, removed))
+
+
+# Released names that no check uses.
+class Change(NamedTuple):
+    """An add or a removal, with what its replica had seen by then."""
+
+    kind: str
+    item: Any
+    token: Token
+
+
+def cart_of(changes: Mapping[tuple[str, int], Change]) -> set[Any]:
+    """Return the items that have an add which none of the removals had seen."""
+    removals = [one for one in changes.values() if one.kind == "remove"]
+    return {
+        add.item
+        for (site, number), add in changes.items()
+        if add.kind == "add"
+        and not any(r.item == add.item and r.token.get(site, 0) >= number for r in removals)
+    }

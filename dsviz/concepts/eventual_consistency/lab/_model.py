@@ -2,8 +2,8 @@
 
 The graded invariants read each cart against its token, which means little until the learner
 merges the version vectors. The model instead works out from the messages which changes each
-replica has. It assumes that a restart loses none of them, so a step's power loss must come when
-the replica has had to save them all.
+replica has. It believes a vector only where the rules leave a choice: whether a change that is not
+acknowledged has taken effect, and whether a merge since the last gossip survived a power loss.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from dsviz.check.timeline import Step, field, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.eventual_consistency.lab import _invariants as invariants
 from dsviz.concepts.eventual_consistency.lab._cluster import SITES
-from dsviz.concepts.eventual_consistency.lab._invariants import Change, Token
+from dsviz.concepts.eventual_consistency.lab._invariants import Token, _Ledger, _token
 from dsviz.trace import Message, Trace
 
 
@@ -38,28 +38,35 @@ def tags_are_kept(trace: Trace) -> Verdict:
     """Check in the gossip that each add makes a new tag, and each removal its tombstones."""
     makers: dict[Any, str] = {}  # by tag
     carts: dict[str, Mapping[Any, Any]] = defaultdict(dict)  # by replica: as last gossiped
-    changes: dict[str, dict[Any, Step]] = defaultdict(dict)  # since then: the last of each item
+    # By replica and item: the last change, with the cart and the used tags when it arrived
+    changes: dict[str, dict[Any, tuple[Step, Mapping[Any, Any], set[Any]]]] = defaultdict(dict)
+    answered: set[int] = set()
     for step in timeline(trace):
         if step.receives("add", "remove"):
-            changes[step.node][step.data.value] = step
+            changes[step.node][step.data.value] = step, carts[step.node], set(makers)
+        elif step.sends("ok"):
+            answered.add(step.data.re)
         elif step.sends("state"):
             added = field(step.data, "added", Mapping) or {}
             tombstones = field(step.data, "tombstones", Collection) or ()
-            for item, change in changes.pop(step.node, {}).items():
+            makers = dict.fromkeys(added, step.node) | makers
+            for item, (change, cart, used) in list(changes[step.node].items()):
+                if change.data.id not in answered:
+                    continue  # it may still be queued
+                del changes[step.node][item]
                 if change.data.kind == "add":
                     tags = [tag for tag in added if added[tag] == item]
-                    if all(tag in makers for tag in tags):
+                    if all(makers[tag] != step.node or tag in used for tag in tags):
                         but = "but did not store it under any tag"
                         if tags:
                             but = f"but its tag {tags[-1]} was already used by {makers[tags[-1]]}"
                         return change.violates(invariants.NEW_TAG, f"added {item}", but)
                     continue
-                for tag, old in carts[step.node].items():
+                for tag, old in cart.items():
                     if old == item and tag not in tombstones:
                         but = f"but left no tombstone for its tag {tag}"
                         return change.violates(invariants.TOMBSTONES, f"removed {item}", but)
             carts[step.node] = added
-            makers = dict.fromkeys(added, step.node) | makers
     return Verdict(invariants.NEW_TAG, "ok", "Every add had a new tag.")
 
 
@@ -69,7 +76,9 @@ class _Model:
     def __init__(self, vectors: bool, waits: bool) -> None:
         self.vectors, self.waits = vectors, waits
         self.has = {site: dict.fromkeys(SITES, 0) for site in SITES}
-        self.changes: dict[tuple[str, int], Change] = {}  # by replica and number
+        self.ledger = _Ledger()
+        self.gossiped = {site: dict.fromkeys(SITES, 0) for site in SITES}  # and so had saved
+        self.had: dict[str, Token] = {}  # before a power loss, until the replica's next message
         self.states: dict[int, Token] = {}  # by message: what its sender had
         self.open: dict[int, Message] = {}
         self.ready: dict[int, Step] = {}  # since when an open request can be answered
@@ -85,12 +94,14 @@ class _Model:
         return None
 
     def follow(self, step: Step) -> Verdict | None:
+        if step.sends("state", "ok"):
+            self._believe(step.node, _token(step.data, "token" if step.sends("ok") else "vector"))
         if step.what == "crash":
-            self.restarted.add(step.node)
+            self._crash(step.node)
         elif step.receives("add", "remove", "read", "state"):
             self._receive(step, step.data)
         elif step.sends("state"):
-            self.states[step.data.id] = dict(self.has[step.node])
+            self.states[step.data.id] = self.gossiped[step.node] = dict(self.has[step.node])
             return self._vector(step, "vector")
         elif step.sends("ok"):
             if step.data.re not in self.open:
@@ -101,6 +112,21 @@ class _Model:
             check = self._read if request.kind == "read" else self._change
             return check(step, request) or self._vector(step, "token")
         return None
+
+    def _crash(self, site: str) -> None:
+        self.restarted.add(site)
+        self.ledger.crash(site)
+        self.had.setdefault(site, self.has[site])
+        saved = self.gossiped[site]
+        self.has[site] = saved | {site: max(saved[site], self.ledger.last[site])}
+        self.open = {number: one for number, one in self.open.items() if one.dst != site}
+        self.ready = {number: one for number, one in self.ready.items() if number in self.open}
+
+    def _believe(self, site: str, vector: Token) -> None:
+        has = self.has[site]
+        for other, most in {**self.had.pop(site, {}), site: self.ledger.most[site]}.items():
+            if has[other] < vector.get(other, 0) <= most:
+                has[other] = vector[other]
 
     def _covers(self, site: str, token: Token) -> bool:
         return all(self.has[site][other] >= count for other, count in token.items())
@@ -113,8 +139,7 @@ class _Model:
         else:
             self.open[msg.id] = msg
             if msg.kind != "read":
-                has[site] += 1
-                self.changes[site, has[site]] = Change(msg.kind, msg.value, dict(has))
+                self.ledger.receive(step, has)
         for number, one in self.open.items():
             if one.dst == site and (one.kind != "read" or self._covers(site, one.token)):
                 self.ready.setdefault(number, step)
@@ -129,9 +154,10 @@ class _Model:
         return step.violates(invariants.MERGED, did, but)
 
     def _change(self, step: Step, request: Message) -> Verdict | None:
-        count = (field(step.data, "token", Mapping) or {}).get(step.node, 0)
-        number = self.has[step.node][step.node]
-        if count == number:
+        site = step.node
+        count = _token(step.data, "token").get(site, 0)
+        number = min(self.ledger.last[site] + 1, self.ledger.most[site])
+        if self.ledger.acknowledge(step, request, self.has[site] | {site: count}):
             return None
         did = f"acknowledged the {request.kind} of {request.value}"
         but = f"but with the count {count} for itself, although this was its change number {number}"
@@ -143,18 +169,17 @@ class _Model:
             other = next(site for site, count in request.token.items() if has[site] < count)
             but = f"although it had {has[other]} of the changes from {other}, and the client's "
             return step.violates(invariants.WAITS, did, f"{but}token counts {request.token[other]}")
-        known = {key: one for key, one in self.changes.items() if key[1] <= has[key[0]]}
-        cart = invariants.cart_of(known)
         shown = set(map(str, field(step.data, "value", tuple | list | frozenset | set) or ()))
-        if cart == shown:
+        wrong = self.ledger.wrong_item(has, shown)
+        if wrong is None:
             return None
-        item = min(cart - shown or shown - cart)
-        removed = any(one[:2] == ("remove", item) for one in known.values())
-        if item in cart:
+        item, removed = wrong
+        missing = item not in shown
+        if missing:
             did, but = f"{did} without {item}", "although it had received an add of it"
             but += " that no removal had seen" if removed else ""
         else:
             did = f"{did} with {item}"
             but = "although it had received its removal" if removed else "which nobody had added"
-        name = invariants.wrong_cart(item in cart, removed)
-        return step.violates(name if item in cart or removed else invariants.NOT_LOST, did, but)
+        name = invariants.wrong_cart(missing, removed)
+        return step.violates(name if missing or removed else invariants.NOT_LOST, did, but)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dsviz.check.liveness import last_fault
+from dsviz.check.timeline import timeline
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.eventual_consistency.lab import _invariants as invariants
 from dsviz.concepts.eventual_consistency.lab._cluster import SETTLED
@@ -12,6 +13,8 @@ from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
 
+_SPREAD = invariants.WITHIN + 30  # ms in which a change is made, and a round of gossip delivers it
+
 
 def _ends(trace: Trace) -> list[Operation]:
     """Return the final reads at each replica, as far as they were answered."""
@@ -19,12 +22,22 @@ def _ends(trace: Trace) -> list[Operation]:
     return [op for op in looks if op.status == "ok"]
 
 
+def _unsettled(trace: Trace) -> set[str]:
+    """Return the items that were changed too late for the final reads.
+
+    A client waits for each answer, so it falls behind if the replicas take the time of rule 8.
+    """
+    end = min((look.call_ms or 0.0 for look in _ends(trace)), default=trace.duration)
+    changes = (op for op in trace.history() if op.f in ("add", "remove"))
+    return {op.value for op in changes if (op.call_ms or 0.0) + _SPREAD > end}
+
+
 @labeled("replicas converge")
 def sites_converge(trace: Trace) -> Verdict:
     """Check that all replicas show the same cart in the end."""
-    name, ends = "sites converge", _ends(trace)
+    name, ends, unsettled = "sites converge", _ends(trace), _unsettled(trace)
     for look in ends[1:]:
-        differ = sorted({*look.result} ^ {*ends[0].result})
+        differ = sorted(({*look.result} ^ {*ends[0].result}) - unsettled)
         if differ:
             one, other = ends[0].process[5:], look.process[5:]
             text = f"at the end of the run, {one} and {other} disagree about {differ[0]}"
@@ -35,8 +48,9 @@ def sites_converge(trace: Trace) -> Verdict:
 def nothing_is_lost_and_nothing_comes_back(trace: Trace) -> Verdict:
     """Check that an added item stays, unless a replica that had the add removed it."""
     name, about = "nothing is lost, and nothing comes back", dict[str, list[Operation]]()
+    unsettled = _unsettled(trace)
     for op in trace.history():
-        if op.f in ("add", "remove"):
+        if op.f in ("add", "remove") and op.value not in unsettled:
             about.setdefault(op.value, []).append(op)
     for look in _ends(trace):
         for item, done in about.items():
@@ -46,6 +60,8 @@ def nothing_is_lost_and_nothing_comes_back(trace: Trace) -> Verdict:
             late = _came_after(done) if item.startswith("both") else not removed
             if late is None or late == (item in look.result):
                 continue
+            if late and removed and _merged_during_removal(trace, item):
+                continue  # the removal may have seen the second add
             where = f"in the final cart at {look.process[5:]}"
             text = f"{item} was added but is not {where}" if late else f"{item} is {where}"
             why = ", although the removal had not seen the second add"
@@ -58,6 +74,19 @@ def nothing_is_lost_and_nothing_comes_back(trace: Trace) -> Verdict:
         "Carts hold what was added, and not what was removed.",
         label="no lost or resurrected items",
     )
+
+
+def _merged_during_removal(trace: Trace, item: str) -> bool:
+    """Tell whether a replica received a state while it held the removal of an item."""
+    held: dict[int, str] = {}  # the replica, by request
+    for step in timeline(trace):
+        if step.receives("remove") and step.data.value == item:
+            held[step.data.id] = step.node
+        elif step.sends("ok"):
+            held.pop(step.data.re, None)
+        elif step.receives("state") and step.node in held.values():
+            return True
+    return False
 
 
 def _came_after(done: list[Operation]) -> bool | None:
@@ -140,14 +169,16 @@ RULES = {
     invariants.MERGED: Rule(
         6,
         "A merge may raise a count, but never lower it or add to it, because a state can be old "
-        "or repeated. A state also includes what its sender got from the third replica.",
+        "or repeated. A state also includes what its sender got from the third replica. If you "
+        "hold an answer, its token must be the vector at the time when you send it.",
     ),
     invariants.WAITS: Rule(7, "Do you compare the token for every replica before you answer?"),
     "clients see what they did": Rule(7),
     invariants.PROMPT: Rule(
         8,
         "Does every request get to its answer? Only a read may wait, and only until a state "
-        "brings the changes that its token counts.",
+        "brings the changes that its token counts. One state can release several reads, and a "
+        "loop skips some if it removes from the list that it iterates over.",
     ),
     invariants.ONCE: Rule(8, "Does a read leave the waiting list when it is answered?"),
     "sites answer": Rule(8),

@@ -171,9 +171,14 @@ WAITING = (
     ),
     _run(
         _TEXT.name("two-waiting-reads"),
-        _apart("b", 25, 200),
+        # Only one state reaches b, because a second would release a read that the first skipped.
+        # It comes late enough for both reads to wait, even if the adds take 40 ms.
+        Cut("c", "b", 1, 200),
+        Cut("a", "b", 1, 54),
+        Cut("a", "b", 75, 200),
         alice=(add("milk", "a", 2), read("b", 14)),
         bob=(add("tea", "a", 2), read("b", 14)),
+        until=130,
     ),
     _run(
         _TEXT.name("session-spans-replicas"),
