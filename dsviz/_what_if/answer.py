@@ -144,8 +144,8 @@ def _in_view(run: WhatIf, changes: list[Change], limit: Limit | None, room: int)
     lead = replace(changes[0], mark=_mark(run, changes[0], limit))
     own = next(change for change in changes if change.mark is not Mark.STILL_FAILS)
     own = replace(own, mark=_mark(run, own, limit))
-    # What follows a colon only explains.
-    options = [[lead], [replace(lead, text=re.sub(r": .*", ".", lead.text))]]
+    # What is in parentheses or follows a colon only explains.
+    options = [[lead], [replace(lead, text=re.sub(r" \(.*?\)|: .*(?=\.$)", "", lead.text))]]
     if lead.mark is Mark.STILL_FAILS and lead.check is not None and own.rank < Rank.SAME:
         title = run.findings[lead.check].title
         brief = replace(lead, text=f"The check “{title}” still fails.", mark=None)

@@ -54,7 +54,7 @@ export class Caption {
     const rows = run.inFlight(t).filter((row) => !hidden.has(run.kinds[run.flights.kind[row]].name));
     if (rows.length) return sentenceCase(sentenceOfFlights(run, rows), run);
     if (t === 0) return live ? "Start of the run. Press play, or click a node or a link to inject a fault." : "Start of the run.";
-    if (t >= run.duration) return "End of the run.";
+    if (t >= run.duration) return run.duration < run.whole ? `Nothing more happens until the run ends at ${ms(run.whole)}.` : "End of the run.";
     const times = run.stopsWithout(hidden);
     for (let i = after(times, t) - 1; i >= 0; i -= 1) {
       const text = sentenceAt(run, times[i], hidden);
