@@ -114,7 +114,10 @@ def content_at(path: Path) -> bytes:
     if is_zip(path):
         _refuse(path)
     if info.file_size > MAX_BYTES:
-        raise DsvizError(f"{path} is larger than {MAX_BYTES:,} bytes; clear its outputs")
+        raise DsvizError(
+            f"{path} is larger than {MAX_BYTES:,} bytes; clear its outputs, restart its kernel, "
+            "and save it again"
+        )
     return _read(packed.archive, info, path)
 
 

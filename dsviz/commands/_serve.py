@@ -11,6 +11,7 @@ import threading
 from pathlib import Path
 
 from dsviz.commands._serve_source import from_notebook, from_python, is_key_value
+from dsviz.commands._working_copy import located
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_data.deployment import TIME_SCALE
 from dsviz.real import Cluster
@@ -48,7 +49,7 @@ def _start(args: argparse.Namespace) -> Cluster:
     if args.file.suffix.lower() == ".ipynb":
         if args.nodes:
             raise DsvizError("a lab names its own nodes; leave out --nodes")
-        system, scale = from_notebook(args.file), TIME_SCALE
+        system, scale = from_notebook(located(args.file)), TIME_SCALE
     else:
         system, scale = from_python(args.file, _items(args.nodes) if args.nodes else None), 1.0
     secret = read_text(args.secret_file) if args.secret_file else os.environ.get("DSVIZ_SECRET")

@@ -41,7 +41,8 @@ class WorkingCopy:
         self.newer: list[str] = []  # saved next to an edited notebook
         self.backups: list[str] = []
         self.damaged: list[str] = []  # kept, although JupyterLab cannot open them
-        self.adopted = False  # it had notebooks, and no manifest
+        self.adopted = False  # it had edited notebooks, and no manifest
+        self.recovered: list[str] = []  # from a git stash
         #: The content hash of each version that came with the course, by its checksum.
         self._contents = {file.checksum: file.content for file in released()}
         #: The hash of the version that each file began as, by its name.
@@ -60,6 +61,21 @@ class WorkingCopy:
         self._remember(sources)
         self._install(sources, {name: path}, force=True)
 
+    def recover(self, name: str, data: bytes) -> None:
+        """Save a stashed notebook next to its usual place, once, if it has new work."""
+        usual = self.folder / name
+        there = {content(path.read_bytes()) for path in usual.parent.glob(f"{usual.stem}*.ipynb")}
+        if checksum(data) in self._bases.values() or content(data) in {
+            *there,
+            *self._contents.values(),
+        }:
+            return
+        path = next(path for path in _places(usual, "stashed") if not path.exists())
+        _write(path, _linked(Source(name, data), path, {}))
+        self._bases[self._name(path)] = checksum(data)
+        self.recovered.append(self._name(path))
+        self._write_manifest()
+
     def _read_manifest(self) -> None:
         try:
             saved = dict(json.loads((self.folder / MANIFEST).read_bytes()))
@@ -67,7 +83,10 @@ class WorkingCopy:
             self._bases = {name: str(digest) for name, digest in saved.items()}
         except (FileNotFoundError, ValueError, TypeError):  # the files themselves say enough
             found = {content(path.read_bytes()) for path in self._notebooks()}
-            self._bases, self.adopted = closest_release(found), bool(found)
+            self._bases, self.adopted = (
+                closest_release(found),
+                bool(found - {*self._contents.values()}),
+            )
 
     def _write_manifest(self) -> None:
         old = {file.checksum for file in released()}
@@ -143,7 +162,11 @@ class WorkingCopy:
 
         changed = [file for file in files if self._is_outdated(file[0], file[2], force)]
         for path, source, _ in changed:  # before any figure is replaced
-            if path.exists() and checksum(path.read_bytes()) not in self._contents:
+            # No list says what the solutions are, so one may have come with the learner's notes.
+            is_unverified = source.name.startswith("solutions/")
+            if path.exists() and (
+                is_unverified or checksum(path.read_bytes()) not in self._contents
+            ):
                 self._back_up(path)
             if path != self.folder / source.name and path.suffix == ".ipynb":
                 self.newer.append(self._name(path))
@@ -181,11 +204,28 @@ class WorkingCopy:
         self.backups.append(self._name(path))
 
 
-def _places(usual: Path) -> Iterator[Path]:
+def copy_around(path: Path) -> Path | None:
+    """Return the copy of the course that a file is in."""
+    parents = Path(os.path.abspath(path)).parents
+    return next((parent for parent in parents if (parent / MANIFEST).is_file()), None)
+
+
+def located(path: Path) -> Path:
+    """Return the file that a name from the course's texts means, in any folder of a copy."""
+    folder = copy_around(Path(MANIFEST))
+    if folder is None or path.exists() or path.is_absolute():
+        return path
+    if path.parts[0] in ("course", "labs", "solutions"):
+        return folder / path
+    lab = folder / "labs" / path.stem / path
+    return lab if lab.is_file() else path
+
+
+def _places(usual: Path, suffix: str = "newer") -> Iterator[Path]:
     yield usual
-    yield usual.with_stem(f"{usual.stem}-newer")
+    yield usual.with_stem(f"{usual.stem}-{suffix}")
     for number in count(2):
-        yield usual.with_stem(f"{usual.stem}-newer-{number}")
+        yield usual.with_stem(f"{usual.stem}-{suffix}-{number}")
 
 
 def _target(notebook: Path, link: bytes) -> Path:

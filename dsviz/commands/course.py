@@ -3,13 +3,19 @@
 from __future__ import annotations
 
 import os
+import re
+import shlex
 import subprocess
 import sys
+import sysconfig
 from collections.abc import Iterator, Sequence
+from contextlib import chdir
 from pathlib import Path
 
 from dsviz import shipped
-from dsviz.commands._working_copy import MANIFEST, Source, WorkingCopy
+from dsviz.commands import _clone
+from dsviz.commands._releases import cells
+from dsviz.commands._working_copy import MANIFEST, Source, WorkingCopy, copy_around, located
 from dsviz.content._installation import notebooks_of, require_full_package
 from dsviz.errors import DsvizError, _abridged, listed
 from dsviz.trust import sign_notebooks
@@ -47,11 +53,31 @@ def _sources(solutions: bool) -> list[Source]:
 def _sources_in(part: str) -> Iterator[Source]:
     root, ours = notebooks_of(part), shipped.fingerprints()
     is_listed = part != "solutions" and root.is_relative_to(shipped.ROOT)
+    changed = _clone.changed(root.parent)
     for path in sorted(root.rglob("*")):
         if path.suffix in COPIED and ".ipynb_checkpoints" not in path.parts:
             name, data = f"{part}/{path.relative_to(root).as_posix()}", path.read_bytes()
             is_checked = is_listed and path.suffix == ".ipynb"
-            yield Source(name, data, is_checked and _differs(data, ours.get(name)))
+            yield Source(
+                name, data, _differs(data, ours.get(name)) if is_checked else name in changed
+            )
+
+
+def _pristine(source: Source) -> Source:
+    """Return a notebook without the changes in the clone, if git has that version."""
+    data = _clone.committed(_clone_folder(), source.name)
+    is_ours = source.name.startswith("solutions/") or not _differs(
+        data, shipped.fingerprints().get(source.name)
+    )
+    return Source(source.name, data) if data and is_ours else source
+
+
+def _clone_folder() -> Path:
+    return notebooks_of("course").parent
+
+
+def _is_damaged(source: Source) -> bool:
+    return source.edited and source.name.endswith(".ipynb") and cells(source.data) is None
 
 
 def _differs(data: bytes, fingerprint: str | None) -> bool:
@@ -63,10 +89,23 @@ def _differs(data: bytes, fingerprint: str | None) -> bool:
 
 def _report(copy: WorkingCopy, sources: Sequence[Source]) -> Iterator[str]:
     if edited := [source.name for source in sources if source.edited]:
+        parts = " ".join(sorted({name.partition("/")[0] for name in edited}))
+        restore = f"git -C {shlex.quote(str(_clone_folder()))} restore --source=HEAD -SW {parts}"
         yield (
-            f"These notebooks were changed in the clone itself, which can stop `git pull`: "
-            f'{_abridged(edited)}. See "Updating" in docs/running.md.'
+            f"These files were changed in the clone itself, which can stop `git pull`: "
+            f"{listed(edited)}. Leave {copy.folder} where it is. Copy any of them that you want "
+            f'to keep, and then run `{restore}`. See "Updating" in docs/running.md.'
         )
+    if damaged := [source.name for source in sources if _is_damaged(source)]:
+        yield f"These no longer open, as happens after `git stash pop`: {listed(damaged)}."
+    if copy.recovered:
+        yield (
+            "The work that you had put away with `git stash` was copied, and you can continue in "
+            f"these notebooks: {listed(copy.recovered)}. The stash is unchanged."
+        )
+    for other in sorted(_clone_folder().glob(f"*/{MANIFEST}")):
+        if copy.folder.parent == _clone_folder() and other.parent != copy.folder:
+            yield f"{other.parent} is another copy of the course. Work that you miss may be there."
     if copy.adopted:
         yield f"Your earlier work was found, and is in {copy.folder}. Work there from now on."
     if copy.backups:
@@ -81,16 +120,17 @@ def _report(copy: WorkingCopy, sources: Sequence[Source]) -> Iterator[str]:
         )
     for name in copy.damaged:
         yield (
-            f"{name} is damaged, and was left as it is. For a clean copy, run `python -m dsviz "
+            f"{name} is damaged, and was left as it is. For a clean copy, run `dsviz "
             f"reset {name}` in a terminal of JupyterLab."
         )
 
 
 def _reset(path: Path) -> str:
     """Replace a lesson or lab with a clean copy, and say where the old one is."""
-    path = Path(os.path.abspath(path))
+    # A lesson and its lab have the same file name, so only a path says which one to reset.
+    path = Path(os.path.abspath(located(path) if path.parts[1:] else path))
     path = (path / path.name if path.is_dir() else path).with_suffix(".ipynb")
-    folder = next((parent for parent in path.parents if (parent / MANIFEST).is_file()), None)
+    folder = copy_around(path)
     if folder is None:
         raise DsvizError(
             f"{path} is not in a copy of the course: name a notebook in your own folder, as in "
@@ -98,6 +138,7 @@ def _reset(path: Path) -> str:
         )
     name = os.fsdecode(shipped._with_usual_names(os.fsencode(path.relative_to(folder).as_posix())))
     sources = _sources(name.startswith("solutions/"))
+    sources = [_pristine(one) if one.name == name and one.edited else one for one in sources]
     source = next((source for source in sources if source.name == name), None)
     if source is None:
         raise DsvizError(
@@ -131,7 +172,9 @@ def open_course(
     """
     sources = _sources(solutions)
     copy = WorkingCopy(folder)
-    copy.update(sources)
+    copy.update([_pristine(one) if _is_damaged(one) else one for one in sources])
+    for name, data in _clone.stashed(_clone_folder()):
+        copy.recover(name, data)
     for line in _report(copy, sources):
         print(line)
     sign_notebooks(folder)
@@ -139,13 +182,26 @@ def open_course(
     if copy_only:
         return 0
     settings = _settings(folder.resolve(), options)
-    command = [sys.executable, "-P", "-m", "jupyterlab", *settings, *options]
+    command = [sys.executable, "-P", "-m", "jupyterlab", *settings, *_with_absolute_paths(options)]
     # In a terminal of JupyterLab, and after ! in a cell, "python" then means this one.
-    path = os.pathsep.join([str(Path(sys.executable).parent), os.environ.get("PATH", "")])
+    # A startup file may put another Python first, so our texts say "dsviz".
+    own = dict.fromkeys([str(Path(sys.executable).parent), sysconfig.get_path("scripts")])
+    path = os.pathsep.join([*own, os.environ.get("PATH", "")])
     env = os.environ | {"PATH": path}
-    if os.name == "posix":  # it takes our place, and with it every signal
-        os.execve(sys.executable, command, env)
-    return subprocess.call(command, env=env)
+    with chdir(folder):  # terminals open relative to this, and not to the root folder
+        if os.name == "posix":  # it takes our place, and with it every signal
+            os.execve(sys.executable, command, env)
+        return subprocess.call(command, env=env)
+
+
+def _with_absolute_paths(options: Sequence[str]) -> Iterator[str]:
+    """Keep the meaning of an option such as --certfile, although JupyterLab starts elsewhere."""
+    for previous, word in zip(("", *options), options, strict=False):
+        name, _, value = word.partition("=") if word.startswith("-") else (previous, "", word)
+        is_path = re.fullmatch(r"--[^=]*(file|dir|config|[-_]ca|sock)", name)
+        if is_path and value and not value.startswith("~"):
+            word = word.removesuffix(value) + os.path.abspath(value)
+        yield word
 
 
 def _settings(folder: Path, options: Sequence[str]) -> list[str]:
@@ -160,5 +216,13 @@ def _settings(folder: Path, options: Sequence[str]) -> list[str]:
     }
     names = (word.lstrip("-").partition("=")[0] for word in options if word.startswith("-"))
     given = {_ALIASES.get(name, name) for name in names}
+    if not any(name.endswith(("preferred_dir", "preferred-dir")) for name in given):
+        # One from the user's configuration may be outside of the course, which is an error.
+        defaults["FileContentsManager.preferred_dir"] = ""
+    if os.name == "posix" and not sys.stdout.isatty():
+        # JupyterLab would then start login shells, which on Debian forget our PATH.
+        defaults["ServerApp.terminado_settings"] = {
+            "shell_command": [os.environ.get("SHELL", "sh")]
+        }
     as_root = ["--allow-root"] if hasattr(os, "geteuid") and os.geteuid() == 0 else []
     return [f"--{name}={value}" for name, value in defaults.items() if name not in given] + as_root

@@ -9,6 +9,7 @@ import sys
 import textwrap
 from collections import Counter
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from tqdm import tqdm
@@ -24,6 +25,7 @@ from dsviz.classroom.outputs import _check_roster, annotated, write_outputs
 from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import notebooks_in, submission_at
 from dsviz.classroom.work import Task, graded, not_graded
+from dsviz.commands._working_copy import located
 from dsviz.errors import DsvizError
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
@@ -31,7 +33,8 @@ from dsviz.grading.lab import Result, table
 from dsviz.grading.sandbox._threads import NO_ISOLATION, practice_nursery
 from dsviz.grading.sandbox.nursery import _require_sandbox
 from dsviz.grading.variant import variant
-from dsviz.shipped import _with_usual_names
+
+_MOST_NEIGHBORS = 20  # notebooks that are read to find other copies of a lab
 
 
 def grade_file(
@@ -50,8 +53,9 @@ def grade_file(
     """
     if html is not None and not html.parent.is_dir():  # found out before a minute of marking
         raise DsvizError(f"--html {html}: there is no folder {html.parent}")
+    path = located(Path(path))
     try:
-        submission = submission_at(Path(path))
+        submission = submission_at(path)
         if secret is not None:
             lab = variant(submission.lab, secret_in(secret), student)
             submission = dataclasses.replace(submission, lab=lab)
@@ -66,26 +70,23 @@ def grade_file(
         made = page(result, submission.lab.title, student or "feedback", Path(path).name)
         html.write_text(made, encoding="utf-8", errors="backslashreplace")
     if as_json:
-        print(json.dumps(result.to_dict(), indent=2, ensure_ascii=False))
+        print(json.dumps(result.to_dict() | {"file": str(path)}, indent=2, ensure_ascii=False))
     else:
         print(as_text(result))
-        for line in _other_copies(Path(path)):
+        print(f"\nThis is the grade of {os.path.abspath(path)}, without any unsaved changes.")
+        for line in _other_copies(path, submission.lab.slug):
             print(line)
     return 0
 
 
-def _other_copies(path: Path) -> list[str]:
-    """Say which file was graded, if an update has left several versions of the lab there."""
-    usual = _with_usual_names(os.fsencode(path.name))
-    others = [
-        other
-        for other in sorted(path.parent.glob("*.ipynb"))
-        if other.name != path.name and _with_usual_names(os.fsencode(other.name)) == usual
-    ]
-    return [
-        f"\nThis is the grade of {path.name}. If your work is in {other.name}, grade that file."
-        for other in others
-    ]
+def _other_copies(path: Path, lab: str) -> list[str]:
+    """Point out the lab's other notebooks in the same folder, such as a renamed or newer one."""
+    others = []
+    for other in sorted(path.parent.glob("*.ipynb"))[:_MOST_NEIGHBORS]:
+        with suppress(DsvizError, OSError):
+            if not other.samefile(path) and submission_at(other).lab.slug == lab:
+                others.append(f"If your work is in {other.name}, grade that file.")
+    return others
 
 
 def _progress(done: int, total: int) -> None:

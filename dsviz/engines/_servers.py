@@ -19,7 +19,7 @@ from dsviz.engines._environment import server_environment
 from dsviz.engines.workspace import unsupported
 from dsviz.errors import DsvizError
 
-INSTALL = "python -m dsviz engines install"
+INSTALL = "dsviz engines install"
 ON_PATH, CONDA_FORGE = "on PATH", "from conda-forge"
 #: Written last into an installation, so one that was interrupted is never used.
 COMPLETE = "complete"

@@ -15,7 +15,7 @@ from dsviz.errors import DsvizError, listed
 from dsviz.trace import Trace
 from dsviz.trace._history import History
 
-INSTALL = "python -m dsviz engines"  # prints the command that installs each missing engine
+INSTALL = "dsviz engines"  # prints the command that installs each missing engine
 LONGEST_MS = 60_000
 
 

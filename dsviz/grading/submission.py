@@ -291,7 +291,10 @@ def content_of(path: Path) -> bytes:
     with open(descriptor, "rb") as file:
         content = file.read(MAX_BYTES + 1)
     if len(content) > MAX_BYTES:
-        raise DsvizError(f"{path} is larger than {MAX_BYTES:,} bytes; clear its outputs")
+        raise DsvizError(
+            f"{path} is larger than {MAX_BYTES:,} bytes; clear its outputs, restart its kernel, "
+            "and save it again"
+        )
     return content
 
 

@@ -119,7 +119,7 @@ def test_an_option_replaces_our_default(release, tmp_path, monkeypatch, words, s
     server.aliases = server.aliases | LabApp.aliases
     server.parse_command_line(commands[0][commands[0].index("jupyterlab") + 1 :])
     section, name = setting.split(".")
-    assert str(server.config[section][name]) == value
+    assert str(server.config[section][name]) == (str(tmp_path / value) if "dir" in name else value)
 
 
 # ---- installed, without a checkout -------------------------------------------------------------

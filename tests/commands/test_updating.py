@@ -15,6 +15,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook, new_outp
 
 from dsviz import shipped
 from dsviz.commands import _releases, cli, course
+from dsviz.commands._working_copy import located
 from dsviz.commands.grade import _other_copies
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -73,7 +74,7 @@ def release(monkeypatch, tmp_path):
         lines = (
             f"{shipped.fingerprint((clone / n).read_bytes())}  {n}\n"
             for n in files(clone)
-            if "svg" not in n
+            if n.endswith(".ipynb")
         )
         shipped.LIST.write_text("".join(lines))
         return clone
@@ -128,14 +129,20 @@ def test_a_lesson_that_was_run_gets_a_corrected_figure(release, mine):
     assert figures(mine / LESSON) == ["corrected"]
 
 
-def test_a_newer_lab_submits_itself_is_trusted_and_is_named_in_a_grade(release, mine, capsys):
+def test_a_newer_lab_submits_itself_and_is_trusted(release, mine, capsys):
     edit(mine / LAB)
     release("two")
     cli.main(["course", str(mine), "--copy-only"])
     assert "dsviz grade 04-a-newer.ipynb" in (mine / "labs/04-a/04-a-newer.ipynb").read_text()
     assert f"did not come with the course: {LAB}. " in capsys.readouterr().out
-    (note,) = _other_copies(mine / LAB)
-    assert "the grade of 04-a.ipynb. If your work is in 04-a-newer.ipynb" in note
+
+
+def test_a_grade_points_out_a_renamed_copy_and_no_other_lab(tmp_path):
+    for name, lab in {"04": "04-quorum", "mine": "04-quorum", "10": "10-cqrs"}.items():
+        shutil.copy(ROOT / "labs" / lab / f"{lab}.ipynb", tmp_path / f"{name}.ipynb")
+    (tmp_path / "damaged.ipynb").write_text("{")
+    (note,) = _other_copies(tmp_path / "04.ipynb", "04-quorum")
+    assert "If your work is in mine.ipynb" in note
 
 
 def test_an_edit_in_the_clone_is_never_taken_for_the_original(release, tmp_path, capsys):
@@ -275,7 +282,8 @@ def test_the_recipe_moves_a_clones_work_into_the_copy(tmp_path, monkeypatch, cap
         assert sh(recipe("git pull --ff-only"), clone).returncode != 0
     done = sh(recipe("git reset" if way == "committed" else "git pull --ff-only"), clone)
     assert done.returncode == 0, done.stderr
-    assert sh("git diff --quiet published && git status -s course labs", clone).stdout == ""
+    status = sh("git diff --quiet published && git status -s course labs", clone)
+    assert (status.returncode, status.stdout) == (0, "")
     assert sh(recipe("git pull --ff-only"), clone).returncode != 0, "my-course exists now"
     assert cli.main(["course", str(clone / "my-course"), "--copy-only"]) == 0
     assert f"was found, and is in {clone / 'my-course'}" in capsys.readouterr().out
@@ -299,3 +307,97 @@ def test_other_copies_of_an_earlier_release(tmp_path, way):
 def test_every_release_is_recorded():
     names = {path.stem.removeprefix("offered-") for path in ROOT.glob("tests/golden/offered-*.txt")}
     assert names <= {file.commit for file in _releases.released()}
+
+
+# ---- from any folder, and after git's advice ---------------------------------------------------
+
+
+@pytest.mark.parametrize("folder", [".", "course", "labs/04-a"])
+def test_the_documented_names_work_in_any_folder(mine, monkeypatch, folder):
+    monkeypatch.chdir(mine / folder)
+    edited = edit(mine / LESSON)
+    assert cli.main(["reset", LESSON]) == 0
+    assert (mine / LESSON).read_bytes() != edited
+    assert located(Path(LAB)).samefile(mine / LAB)
+
+
+def test_a_file_in_the_current_folder_comes_first(mine, monkeypatch):
+    monkeypatch.chdir(mine / "labs")
+    assert located(Path("04-a.ipynb")).samefile(mine / LAB)
+    assert cli.main(["reset", "04-a.ipynb"]) == 2, "the lesson has that name too"
+    monkeypatch.chdir(mine / "course")
+    assert located(Path("04-a.ipynb")).samefile(mine / LESSON)
+
+
+def test_relative_paths_in_jupyterlabs_options_keep_their_meaning():
+    given = ["--certfile=a.pem", "--config", "b.py", "--port", "8899", "--no-browser"]
+    expected = [f"--certfile={Path.cwd() / 'a.pem'}", "--config", str(Path.cwd() / "b.py")]
+    assert list(course._with_absolute_paths(given)) == [*expected, *given[3:]]
+
+
+@pytest.fixture
+def clone(release):
+    folder = release("one")
+    assert sh("git init -q && git add -A && git commit -qm one", folder).returncode == 0
+    return folder
+
+
+def start(folder, capsys, *options):
+    assert cli.main(["course", str(folder), "--copy-only", *options]) == 0
+    return capsys.readouterr().out
+
+
+@pytest.mark.parametrize("pop", [False, True])
+def test_stashed_work_comes_back_once_and_the_clone_is_untouched(
+    clone, release, tmp_path, capsys, pop
+):
+    write(clone / LAB, new_markdown_cell("dsviz grade 04-a.ipynb"), new_code_cell("my answer"))
+    sh("git stash", clone)
+    release("two")
+    clean = (clone / LAB).read_bytes()
+    assert sh("git commit -qam two" + " && git stash pop" * pop, clone).returncode == pop
+    before, mine = files(clone), tmp_path / "mine"
+    told = start(mine, capsys)
+    stashed = mine / "labs/04-a/04-a-stashed.ipynb"
+    assert [cell.source for cell in nbformat.read(stashed, 4).cells] == [
+        f"dsviz grade {stashed.name}",
+        "my answer",
+    ]
+    assert (stashed.name in told, "no longer open" in told) == (True, pop)
+    assert ((mine / LAB).read_bytes(), files(clone)) == (clean, before)
+    for command in re.findall("`(git -C .*?)`", told):
+        assert sh(command, tmp_path).returncode == 0
+    edit(stashed)
+    assert "`git" not in start(mine, capsys)
+    assert len(list(mine.rglob("*stashed*"))) == 1
+
+
+def test_a_stash_without_work_is_not_mentioned(clone, tmp_path, capsys):
+    run_and_save(clone / LESSON)
+    sh("git stash", clone)
+    assert "git stash" not in start(tmp_path / "mine", capsys)
+
+
+def test_a_notebook_saved_in_the_clone_can_still_be_reset(clone, mine, capsys):
+    clean = (clone / LAB).read_bytes()
+    edit(mine / LAB), run_and_save(clone / LAB)
+    assert f"Leave {mine} where it is" in start(mine, capsys)
+    assert cli.main(["reset", str(mine / LAB)]) == 0
+    assert (mine / LAB).read_bytes() == clean
+
+
+def test_a_renamed_copy_is_pointed_out(clone, capsys):
+    assert "another copy" not in start(clone / "my-course", capsys)
+    (clone / "my-course").rename(clone / "old")
+    assert f"{clone / 'old'} is another copy" in start(clone / "my-course", capsys)
+
+
+@pytest.mark.parametrize("name", ["solutions/04-a/04-a.ipynb", "course/figures/a.svg"])
+def test_notes_in_the_clones_solutions_and_figures_survive(clone, tmp_path, capsys, name):
+    write(clone / "solutions/04-a/04-a.ipynb", new_code_cell("one"))
+    sh("git add -A && git commit -qm solutions", clone)
+    (clone / name).write_text((clone / name).read_text().replace("one", "my notes"))
+    start(tmp_path / "mine", capsys, "--solutions")
+    sh("git restore .", clone)
+    start(tmp_path / "mine", capsys, "--solutions")
+    assert any(b"my notes" in data for data in files(tmp_path / "mine").values())

@@ -119,7 +119,7 @@ def test_an_unusable_server_is_passed_over_on_path_but_not_if_it_is_named(
     tmp_path, monkeypatch, text, reason
 ):
     bad = program(tmp_path / "bin/etcd", text)
-    with pytest.raises(DsvizError, match=f"{reason}.*: run python -m dsviz engines install etcd"):
+    with pytest.raises(DsvizError, match=f"{reason}.*: run dsviz engines install etcd"):
         found()
     program(tmp_path / "later/etcd", script("3.6.0"))
     monkeypatch.setenv("PATH", os.pathsep.join([str(bad.parent), str(tmp_path / "later")]))

@@ -107,7 +107,7 @@ def test_an_earlier_installation_of_kafka_gets_the_tools(monkeypatch, tmp_path):
     monkeypatch.setattr(install, "installed", lambda: tmp_path)
     monkeypatch.setattr(install, "java_problem", lambda: None)
     monkeypatch.setattr(kafka, "kafka_problem", lambda: None)
-    assert kafka.problem().endswith("run python -m dsviz engines install kafka")
+    assert kafka.problem().endswith("run dsviz engines install kafka")
 
     def fetch(folder, wanted):
         for jar in wanted:

@@ -27,7 +27,7 @@ from dsviz.engines.kafka.jars import ARCHIVE, LIST, Jar, jars
 from dsviz.engines.kafka.java import java_problem
 from dsviz.errors import DsvizError
 
-COMMAND = "python -m dsviz engines install kafka"
+COMMAND = "dsviz engines install kafka"
 #: What a broker consists of: Kafka with its dependencies, and what writes its log.
 ROOTS = ("org.apache.kafka:kafka_2.13", "org.apache.logging.log4j:log4j-slf4j-impl")
 BYTES_NEEDED = 250_000_000  # jars 42 MB, classes 50 MB, and room for the first run

@@ -30,7 +30,7 @@ LIMITS = (
     "replicas and no transactions, it loses its data when killed, and joining a group takes half "
     "a session timeout"
 )
-NEEDS_KAFKA = "this requires Apache Kafka itself: run python -m dsviz engines install kafka"
+NEEDS_KAFKA = "this requires Apache Kafka itself: run dsviz engines install kafka"
 
 
 def available() -> str | None:

@@ -57,7 +57,7 @@ class ThreadNursery(Nursery):
             self.close()
             raise InfrastructureError(
                 "could not start a process for the submission; try again, and if that does not "
-                "help, run `python -m dsviz doctor`"
+                "help, run `dsviz doctor`"
             ) from None
         return _ThreadChannel(line, self, 0)
 

@@ -154,7 +154,7 @@ class Nursery:
         if not _working or not self._starts(_working[0], cells):
             raise InfrastructureError(
                 "could not start a process for the submission; try again, and if that does not "
-                "help, run `python -m dsviz doctor`"
+                "help, run `dsviz doctor`"
             )
 
     def _starts(self, way: Way, cells: Mapping[str, str]) -> bool:

@@ -103,7 +103,7 @@ def choose(wanted: str, solved: Collection[str] = ()) -> tuple[Incident, int]:
     if name and name not in SYSTEMS:
         raise DsvizError(
             f"there is no incident or system {wanted!r}: choose {listed(SYSTEMS)}, or an incident "
-            "from python -m dsviz oncall --list"
+            "from dsviz oncall --list"
         )
     among = [one for one in incidents().values() if name in ("", one.system.name)]
     among = list(filter(is_offered, among)) or among

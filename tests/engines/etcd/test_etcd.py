@@ -232,7 +232,7 @@ def test_what_was_not_recorded_is_answered_in_one_sentence():
     assert early.status == "unrecorded"
     assert repr(early) == (
         "kill e3: not recorded at this point; to run it, install the real engine "
-        "(`python -m dsviz engines` says how)"
+        "(`dsviz engines` says how)"
     )
     assert c.get("x", via="e2").status == "unrecorded", "nobody asked before x was written"
     assert c.logs("e1").status == "unrecorded"

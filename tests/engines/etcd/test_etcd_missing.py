@@ -21,7 +21,7 @@ def no_server(monkeypatch):
 
 
 def test_without_the_server_the_install_command_is_named(no_server):
-    assert etcd.available() == "etcd is not installed: run python -m dsviz engines install etcd"
+    assert etcd.available() == "etcd is not installed: run dsviz engines install etcd"
     with pytest.raises(DsvizError, match="engines install etcd"):
         EtcdCluster()
 

@@ -126,7 +126,7 @@ def test_what_goes_wrong_while_installing_is_one_sentence_each(monkeypatch, else
     monkeypatch.setattr(kafka_install, "java_problem", lambda: None)
     monkeypatch.setitem(sys.modules, "jgo.maven", None)
     assert "jgo, which fetches Kafka, is not installed: run pip" in said()
-    assert kafka_install.problem().endswith("run python -m dsviz engines install kafka")
+    assert kafka_install.problem().endswith("run dsviz engines install kafka")
 
 
 @pytest.mark.parametrize(
