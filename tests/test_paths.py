@@ -42,8 +42,8 @@ def test_every_step_is_a_page_that_leads_on():
     for id in {id for path in known["paths"] for id in path["steps"]}:
         address = known["steps"][id]["address"]
         cells = nbformat.read(ROOT / "course" / f"{address}.ipynb", 4).cells
-        [ending] = [cell.source for cell in cells if cell.id in ("next", "summary-next")]
-        assert f'next_step("{address}")' in ending or "your-path.ipynb" in ending
+        *_, ending = (one.source for one in cells if one.id in ("next", "summary-next", "submit"))
+        assert f'next_step("{address}")' in ending or ending.endswith(("submit()", "step()"))
 
 
 def test_a_new_path_starts_without_the_position_on_the_old_one():

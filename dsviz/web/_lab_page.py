@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import json
-import re
 from pathlib import Path
 from typing import Any
 
 from dsviz.grading.submission import MAX_BYTES
-from dsviz.web.pages import Cell, Lesson, _anchor, _for_print, _source, coloured
+from dsviz.web.pages import _NEXT, Cell, Lesson, _anchor, _for_print, _source, coloured
 
 _BUTTONS = (
     '<p class="notebook-buttons"><button type="button" class="download">Download the notebook'
@@ -21,10 +20,10 @@ _ABOUT = (
     '<a href="../index.html#your-progress">can delete it</a>. Safari does so after a week without '
     f"a visit, so download the notebook when you stop.</p>{_BUTTONS}</div>"
 )
-_GRADE_IN_JUPYTER = re.compile(r"Save the notebook, then run `%run (.+?)` in a new cell to see")
+_GRADE_IN_JUPYTER = "Run the next cell, and press **Save and grade** to see"
 _GRADE_FROM_PAGE = (
-    r"Download the notebook, and submit that file if you are in a class. If you have "
-    r"[installed the course](../index.html#solving-a-lab), run `python \1` to see"
+    "Download the notebook, and submit that file if you are in a class. If you have "
+    "[installed the course](../index.html#solving-a-lab), run `python -m dsviz grade {}` to see"
 )
 
 
@@ -34,6 +33,7 @@ class LabPage(Lesson):
     def __init__(self, notebook: Path) -> None:
         super().__init__(notebook)
         self.files[notebook.name] = notebook.read_bytes()
+        self._file = notebook.name
         self._notebook = json.loads(self.files[notebook.name])
 
     def body(self) -> str:
@@ -43,12 +43,15 @@ class LabPage(Lesson):
         return super().data() | {"lab": {"notebook": self._notebook, "maxBytes": MAX_BYTES}}
 
     def _text_cell(self, cell: Cell) -> str:
-        text, submits = _GRADE_IN_JUPYTER.subn(_GRADE_FROM_PAGE, _source(cell))
+        submits = _GRADE_IN_JUPYTER in _source(cell)
+        text = _source(cell).replace(_GRADE_IN_JUPYTER, _GRADE_FROM_PAGE.format(self._file))
         heading, _, rest = text.partition("\n")
         source = f"{heading}\n\n{_BUTTONS}\n{rest}" if submits else text
         return super()._text_cell(cell | {"source": source})
 
     def _code_cell(self, cell: Cell, number: int) -> str:
+        if _source(cell).endswith((".submit()", ".next_step()")):  # the page has its own buttons
+            return f'<section class="text" id="{_anchor(cell)}">{_NEXT}</section>'
         opened = "" if cell["metadata"].get("jupyter", {}).get("source_hidden") else " open"
         code = f"<details{opened}><summary>Code</summary>{coloured(_source(cell))}</details>"
         shown = self._run(number, "widget") if _source(cell).endswith("lab.demo()") else []

@@ -52,3 +52,42 @@ def test_only_the_learners_own_work_is_trusted(lab, chromium):
         page = opened(context, lab, "course/classmate.ipynb")
         page.get_by_text("saved by a classmate").wait_for()
         assert page.evaluate("window.ran") is None
+
+
+RUN_AGAIN_AND_SAVE = """async ([index, times]) => {
+  const { commands, shell } = window.jupyterapp;
+  const { content, context } = shell.currentWidget;
+  content.activeCellIndex = index;
+  for (let i = 0; i < times; i++) await commands.execute("notebook:run-cell");
+  await new Promise(done => setTimeout(done, 1000));
+  await context.save();
+  return context.path;
+}"""
+
+
+def test_running_a_cell_again_does_not_grow_the_notebook(open_notebook, lab, tmp_path):
+    sources = [
+        "import ipywidgets\nfrom dsviz import Player, tour\n"
+        "held = Player(tour.cluster(), title='Held')\nshown = None",
+        "ipywidgets.VBox([Player(tour.cluster(), title='Nested')])",
+        "display(shown)\nshown = held",
+    ]
+    kernel = {"kernelspec": {"name": "python3", "display_name": "Python 3"}}
+    cells = [*map(nbformat.v4.new_code_cell, sources)]
+    nbformat.write(nbformat.v4.new_notebook(cells=cells, metadata=kernel), tmp_path / "a.ipynb")
+    page = open_notebook(tmp_path / "a.ipynb", height=1800)
+    name = page.evaluate(RUN_AGAIN_AND_SAVE, [1, 1])
+    size = (lab.folder / name).stat().st_size
+    page.evaluate(RUN_AGAIN_AND_SAVE, [1, 50])
+    assert (lab.folder / name).stat().st_size < size + 10_000
+
+    page.evaluate(RUN_AGAIN_AND_SAVE, [2, 1])
+    for title in ("Nested", "Held"):
+        player = page.get_by_label(f"Player: {title}")
+        player.locator(".ds-node[data-node='leader']").click()
+        player.locator(".ds-menu").get_by_role("button", name="Crash").click()
+        player.get_by_text("is still down").wait_for()
+    page.evaluate("jupyterapp.shell.currentWidget.sessionContext.shutdown()")
+    page.goto(lab.address(name))
+    for title in ("Nested", "Held"):
+        page.get_by_label(f"Player: {title}").wait_for(timeout=60_000)

@@ -1,14 +1,14 @@
 """The command in a lab's "Submit" section, in a real kernel that has no Python on its PATH."""
 
 import os
-import re
 
 import nbformat
 import pytest
 from labtools import ROOT
 from nbclient import NotebookClient
 
-COMMAND = re.compile(r"run `([^`]+)` in a new cell")
+from dsviz import open_lab
+
 LAB = "00-your-first-node"
 TEMPLATE = ROOT / "dsviz/authoring/templates/lab.ipynb.txt"
 
@@ -16,9 +16,10 @@ TEMPLATE = ROOT / "dsviz/authoring/templates/lab.ipynb.txt"
 @pytest.mark.parametrize(
     "path", [*sorted(ROOT.glob("labs/[!.]*/*.ipynb")), TEMPLATE], ids=lambda path: path.stem
 )
-def test_every_lab_gives_the_same_command(path):
-    name = "$slug.ipynb" if path == TEMPLATE else path.name
-    assert COMMAND.findall(path.read_text(encoding="utf-8")) == [f"%run -m dsviz grade {name}"]
+def test_every_lab_has_the_button(path):
+    slug = "$slug" if path == TEMPLATE else path.stem
+    text = path.read_text(encoding="utf-8").replace("\\", "")
+    assert text.count(f'open_lab("{slug}").submit()') == text.count("**Save and grade**") == 1
 
 
 @pytest.mark.engine
@@ -26,7 +27,8 @@ def test_the_command_grades_the_saved_notebook_and_leaves_the_kernel_as_it_was(t
     folder = tmp_path / "my course"
     folder.mkdir()
     saved = nbformat.read(ROOT / "solutions" / LAB / f"{LAB}.ipynb", as_version=4)
-    (command,) = COMMAND.findall("".join(cell.source for cell in saved.cells))
+    command = f"%run -m dsviz grade {LAB}.ipynb"  # as in released notebooks
+    assert repr(open_lab(LAB).submit()).endswith(command)
     saved.cells.append(nbformat.v4.new_code_cell(command))
     nbformat.write(saved, folder / f"{LAB}.ipynb")
     sources = [
@@ -44,5 +46,6 @@ def test_the_command_grades_the_saved_notebook_and_leaves_the_kernel_as_it_was(t
     )
     assert python == "None\n"
     assert graded.startswith(f"{LAB}: 10 of 10 points")
+    assert f"the grade of {folder / LAB}.ipynb, without any unsaved changes" in graded
     assert missing == "dsviz grade: renamed.ipynb does not exist\n"
     assert after == "mine\n"

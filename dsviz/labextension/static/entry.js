@@ -5,6 +5,9 @@
   const KINDS = { labs: "Lab", solutions: "Solution" };
   const ASSIGNMENTS = "nbgrader:open-assignment-list";
   const LAB_LINK = /\/(?:files|tree|workspaces\/[^/]+(?:\/tree)?)\/(?!(?:.*\/)?solutions\/)((?:.*\/)?([\w-]+)\/\2\.ipynb)$/;
+  const WIDGET_STATE = "application/vnd.jupyter.widget-state+json";
+  const WIDGET_REFERENCE = /"(?:model_id":"|IPY_MODEL_|anywidget:)([\w-]+)"/g;
+  const PATH_CELL = "# Run this cell to see your path.\nfrom dsviz.lesson import concept_map\n\nconcept_map()";
 
   const config = () => JSON.parse(document.getElementById("jupyter-config-data").text);
 
@@ -61,24 +64,80 @@
     return commands.execute("apputils:notify", { message, type: "info", options: { autoClose: false, actions } });
   }
 
-  function followLabLink(app, event) {
+  const panelOf = (shell, node) => [...shell.widgets("main")].find((widget) => widget.context && widget.node.contains(node));
+
+  function followLink(app, event) {
     const link = event.composedPath().find((one) => one instanceof HTMLAnchorElement);
-    if (link?.origin !== location.origin || !link.closest(".jp-Notebook") || !app.commands.hasCommand(ASSIGNMENTS)) return;
-    const [, linked, slug] = link.pathname.match(LAB_LINK) ?? [];
-    if (!slug || link.getAttribute("href").startsWith("#") || !config().hubUser) return;
-    event.preventDefault();
-    // JupyterLab would follow a link in the text itself. A widget's link has to record the click.
-    if (!link.closest(".ds-kit")) event.stopPropagation();
-    openLab(app, slug, decodeURIComponent(linked), link.hash);
+    if (link?.origin !== location.origin || !link.closest(".jp-Notebook")) return;
+    const href = link.getAttribute("href");
+    const panel = link.closest(".ds-kit") && panelOf(app.shell, link);
+    // A widget's link is relative to its notebook, which the browser's address need not name.
+    const target = panel && new URL(href, `${location.origin}/${panel.context.path.split("/").map(encodeURIComponent).join("/")}`);
+    const [, linked, slug] = (target ? `/tree${target.pathname}` : link.pathname).match(LAB_LINK) ?? [];
+    if (href.startsWith("#")) return;
+    if (slug && config().hubUser && app.commands.hasCommand(ASSIGNMENTS)) {
+      event.preventDefault();
+      // JupyterLab would follow a link in the text itself. A widget's link has to record the click.
+      if (!panel) event.stopPropagation();
+      openLab(app, slug, decodeURIComponent(linked), link.hash);
+    } else if (target?.pathname.endsWith(".ipynb") && !event.ctrlKey && !event.metaKey) {
+      event.preventDefault();
+      app.commands.execute("rendermime:handle-local-link", { path: decodeURIComponent(target.pathname.slice(1)), id: target.hash });
+    }
+  }
+
+  async function save({ context }) {
+    if (context.contentsModel?.writable === false) throw new Error("The file is read-only.");
+    await context.save();
+    return { root: config().serverRoot ?? "", path: context.localPath };
+  }
+
+  // The widget manager saves every widget that the kernel has ever made, with its code. Those that
+  // no output shows are left out of the file, and stay alive for any variable that holds them.
+  function dropUnshownWidgets(model, { key, newValue }) {
+    const saved = key === "widgets" && newValue?.[WIDGET_STATE];
+    if (!saved?.state) return;
+    const idsIn = (value) => [...JSON.stringify(value ?? null).matchAll(WIDGET_REFERENCE)].map((found) => found[1]);
+    const shown = new Set([...model.cells].flatMap((cell) => idsIn(cell.outputs?.toJSON())));
+    for (const id of shown) idsIn(saved.state[id]?.state).forEach((child) => shown.add(child));
+    const kept = Object.entries(saved.state).filter(([id]) => shown.has(id));
+    if (kept.length === Object.keys(saved.state).length) return;
+    model.setMetadata(key, { ...newValue, [WIDGET_STATE]: { ...saved, state: Object.fromEntries(kept) } });
+  }
+
+  function watchSaves(shell) {
+    // Connecting the same function again does nothing.
+    for (const widget of shell.widgets("main")) widget.context?.model?.metadataChanged?.connect(dropUnshownWidgets);
+  }
+
+  // Only Python knows where the learner is. Only this exact code is run, and only if it is trusted.
+  async function showPath({ commands, shell }) {
+    const panel = shell.currentWidget;
+    if (!panel?.context?.path.endsWith("course/your-path.ipynb") || !panel.sessionContext) return;
+    await Promise.all([panel.context.ready, panel.sessionContext.ready]);
+    const index = [...panel.model.cells].findIndex((cell) => cell.trusted && cell.sharedModel.getSource() === PATH_CELL);
+    if (index < 0 || shell.currentWidget !== panel) return;
+    panel.content.deselectAll();
+    panel.content.activeCellIndex = index;
+    commands.execute("notebook:run-cell");
   }
 
   function activate(app) {
     const { commands, shell, restored } = app;
-    addEventListener("click", (event) => followLabLink(app, event), true);
+    addEventListener("click", (event) => followLink(app, event), true);
+    addEventListener("dsviz:save", ({ target, detail }) => {
+      const panel = panelOf(shell, target);
+      detail.saved = panel && save(panel);
+    });
     addStyles();
     addEventListener("dsviz:on-call", () => goOnCall(commands));
-    shell.currentChanged?.connect(() => nameTabs(shell));
-    restored.then(() => nameTabs(shell));
+    const update = () => {
+      nameTabs(shell);
+      watchSaves(shell);
+      showPath(app);
+    };
+    shell.currentChanged?.connect(update);
+    restored.then(update);
     const titles = new MutationObserver(() => nameBrowserTab(shell));
     titles.observe(document.querySelector("title"), { childList: true });
   }

@@ -90,6 +90,19 @@ class LabPictures:
         name = "my_" + self._lab.slug.partition("-")[2].replace("-", "_")
         return Finish(rows, program(self._guide, code), header, name)
 
+    def submit(self) -> Any:
+        """Return the button that saves and grades this notebook, and the one that leads on."""
+        from dsviz.lesson._lab._grade import grade_of  # a browser has no sandbox to import
+        from dsviz.widgets.kit._submit import Submit
+
+        return Submit(self._lab.slug, grade_of)
+
+    def next_step(self) -> Any:
+        """Return the button that leads to the next step on the learner's path."""
+        from dsviz.widgets.kit._path import NextStep
+
+        return NextStep(f"../labs/{self._lab.slug}/{self._lab.slug}")
+
     def playground(self, *classes: type[Node]) -> Any:
         """Return a playground that runs the learner's code in the situations of the checks."""
         named = self._finished(classes)

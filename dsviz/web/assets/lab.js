@@ -144,7 +144,8 @@ export async function startLab() {
   if (isOlder) await showOlderNotebook();
   const saved = drafts.all();
   for (const { id, cell_type: type, metadata } of notebook.cells) {
-    if (type === "code") setUp(sectionOf(id), metadata?.editable !== false, saved.get(id)?.source ?? originalOf(sectionOf(id)));
+    // The cells for Submit and Next are shown as text.
+    if (type === "code" && sectionOf(id).dataset.cell) setUp(sectionOf(id), metadata?.editable !== false, saved.get(id)?.source ?? originalOf(sectionOf(id)));
   }
   await showSaved();
   drafts.watch(showingProblems(showSaved));

@@ -49,7 +49,10 @@ export function showPath() {
     if (path.hasBegun && start.previousElementSibling) start.parentElement.prepend(start);
   }
   for (const link of document.querySelectorAll(".bd-docs-nav a")) link.classList.toggle("on-path", path.indexOf(stepAt(link)) >= 0);
-  if (!here) return;
+  if (!here) {
+    for (const place of document.querySelectorAll(".path-next")) place.remove();
+    return;
+  }
   const next = path.after(here);
   for (const [number, place] of document.querySelectorAll(".path-next").entries()) {
     if (number) place.ariaLabel = "Your path, after the optional part"; // landmarks need distinct names

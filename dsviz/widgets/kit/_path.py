@@ -53,9 +53,13 @@ class NextStep(OnPath):
 
     def __init__(self, page: str) -> None:
         steps = {step["address"]: id for id, step in catalog()["steps"].items()}
-        if page not in steps:
+        if page.startswith("../labs/"):  # a lab that is no step itself stands for its lesson
+            slug = page.rpartition("/")[2]
+            self._step, self._up = steps.get(page) or steps.get(slug, slug), "../../course/"
+        elif page in steps:
+            self._step, self._up = steps[page], "../" * page.count("/")
+        else:
             raise DsvizError(f"there is no page {page!r}; name a lesson, such as '04-quorum'")
-        self._step, self._up = steps[page], "../" * page.count("/")
         super().__init__()
 
     def state(self) -> dict[str, Any]:

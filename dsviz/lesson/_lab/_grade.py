@@ -1,0 +1,20 @@
+"""Grades a learner's own notebook for the Submit button, as ``dsviz grade`` does."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+from dsviz.grading.grade import grade
+from dsviz.grading.lab import table
+from dsviz.grading.sandbox._threads import practice_nursery
+from dsviz.grading.submission import read_submission
+from dsviz.widgets.kit._submit import Grade
+
+
+def grade_of(path: Path, progress: Callable[[int, int], None]) -> Grade:
+    """Return the grade of a file. Raises DsvizError if it cannot be graded."""
+    result = grade(read_submission(path), progress, _start=practice_nursery)
+    title = f"{path.name}: {result.points} of {result.max} points. {result.outcome}."
+    report = "\n".join([table(result.marks), *(f"Note: {note}" for note in result.notes)])
+    return Grade("passed" if result.passed else "failed", title, report)
