@@ -73,7 +73,8 @@ def grade_file(
         print(json.dumps(result.to_dict() | {"file": str(path)}, indent=2, ensure_ascii=False))
     else:
         print(as_text(result))
-        print(f"\nThis is the grade of {os.path.abspath(path)}, without any unsaved changes.")
+        print(f"\nThis is the grade of {path.name}, without any unsaved changes. It is in:")
+        print(os.path.abspath(path.parent))
         for line in _other_copies(path, submission.lab.slug):
             print(line)
     return 0

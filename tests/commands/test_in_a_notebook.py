@@ -46,6 +46,6 @@ def test_the_command_grades_the_saved_notebook_and_leaves_the_kernel_as_it_was(t
     )
     assert python == "None\n"
     assert graded.startswith(f"{LAB}: 10 of 10 points")
-    assert f"the grade of {folder / LAB}.ipynb, without any unsaved changes" in graded
+    assert f"the grade of {LAB}.ipynb, without any unsaved changes. It is in:\n{folder}" in graded
     assert missing == "dsviz grade: renamed.ipynb does not exist\n"
     assert after == "mine\n"

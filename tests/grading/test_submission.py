@@ -190,6 +190,7 @@ def test_the_table_and_the_json_say_the_same(tmp_path, capsys, monkeypatch):
     path = written(tmp_path, made)
     assert grade_file(path, as_json=True) == 0
     result = json.loads(capsys.readouterr().out)
+    assert result.pop("file") == str(path)
     assert set(result) == {"lab", "points", "max", "passed", "isolation", "notes", "checks"}
     assert (result["lab"], result["points"], result["max"]) == (SLUG, 2, 10)
     for check in result["checks"]:

@@ -46,7 +46,7 @@ def _diverged(trace: Trace, acks: dict[int, Event]) -> list[Operation]:
     """If no log has every acknowledged write, return those that the newest leader lacks."""
     lacked = {node: _lacked(trace, node, acks) for node in ("a", "b")}
     newest = max(acks.values(), key=lambda ack: (_epoch(trace, ack.peer, ack.sent_at), ack.sent_at))
-    return lacked[newest.peer] if all(lacked.values()) else []
+    return lacked[str(newest.peer)] if all(lacked.values()) else []
 
 
 def _verdict_on_missing(trace: Trace, missing: list[Operation]) -> Verdict:

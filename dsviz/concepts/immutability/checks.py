@@ -73,7 +73,7 @@ def no_item_lost(trace: Trace) -> Verdict:
 
 
 def _writes_kept(trace: Trace) -> Verdict:
-    """Audit that no crash of the store, whose data is in memory, has erased an acknowledged change."""
+    """Audit that no crash of the store has erased an acknowledged change."""
     name = "writes survive a crash"
     done = [op for op in trace.history() if op.f in ("write", "append") and op.status == "ok"]
     # The reader may have made it save more than its counter.

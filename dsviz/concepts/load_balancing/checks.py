@@ -148,8 +148,8 @@ def _under_way(trace: Trace) -> int:
     if any(isinstance(fault, Pause) for fault in unhealed(trace)):
         return len(trace.history())
     queues, down = lines(trace, trace.duration), still_down(trace)
-    queued = sum(size for server, size in queues.items() if server not in down)
-    return queued + len(trace.select("flight"))
+    queued = sum(size for (server, _), size in queues.items() if server not in down)
+    return int(queued) + len(trace.select("flight"))
 
 
 def _most_succeed(since: float, until: float, trace: Trace) -> Verdict:

@@ -50,8 +50,8 @@ def _doubt(trace: Trace) -> str:
     """Return why a run without a lasting error shows too little, or "" if it shows enough."""
     for read, _ in wrong_reads(trace.history()):
         return (
-            f"Key “{read.key}” was out of date in {trace._name(_INDEX)} at {read.return_ms:,.0f} ms, "
-            "because its latest change had not been fetched yet."
+            f"Key “{read.key}” was out of date in {trace._name(_INDEX)} "
+            f"at {read.return_ms:,.0f} ms, because its latest change had not been fetched yet."
         )
     reads = {(op.process, op.key): op for op in trace.history() if op.f == "get"}
     for read in reads.values():

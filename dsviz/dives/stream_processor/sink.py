@@ -8,9 +8,9 @@ from __future__ import annotations
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.event_sourcing.checks import SENT
 from dsviz.content._cast import Cast
+from dsviz.content._kinds import joined
 from dsviz.content._wording import Narration
 from dsviz.dives.stream_processor.pipeline import Coordinator, _Task
-from dsviz.draw.text import joined
 from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
