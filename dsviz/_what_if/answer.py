@@ -45,6 +45,8 @@ def answer_of(run: WhatIf) -> Answer:
     room = MOST_WORDS - _BUTTON_WORDS - _RESTART_WORDS * bool(restartable)
     shown = _in_view(run, changes, limit, room - len(f"{is_down} {which}".split()))
     details = [*_details(run, changes, shown), *([limit.text] if limit and limit.text else [])]
+    if which and restartable[1:]:  # the button has room only for their number
+        details.append(f"Your faults stopped {run.words.nodes(restartable)}.")
     label = f"Restart {which}".strip()
     return Answer(changes, shown, is_down and sentence(is_down), details, limit, restartable, label)
 

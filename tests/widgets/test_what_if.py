@@ -322,6 +322,13 @@ def test_a_restart_that_reveals_a_loss_is_offered(lesson):
     assert player.verdicts[0].status == "violated"
 
 
+def test_the_details_name_the_nodes_that_a_restart_only_counts(lesson):
+    crashes = Crash("a", at=30), Crash("b", at=30)
+    some = what_if(lesson(Crash("c", at=99)), *crashes)
+    assert "Your faults stopped East and West." in details(some)
+    assert "Your faults" not in details(what_if(lesson(), *crashes))
+
+
 def test_two_sufficient_causes_are_both_named(lesson):
     told = story(what_if(lesson(), Cut("a", "b", at=12), *LOSS))
     assert "at 12 ms and the power loss of West at 30 ms are each enough" in told
