@@ -19,6 +19,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Executor
 from contextlib import contextmanager
+from itertools import chain, cycle, islice
 from pathlib import Path
 from typing import Any
 
@@ -33,6 +34,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 from labtools import answers, notebook  # noqa: E402
 
 COUNT = 300  # submissions a lab
+_FEWEST = 5  # of each kind, in a class that has room for them
 NBGRADER = 10  # notebooks that nbgrader's own autograde gets as well
 #: What is bounded and needs no sandbox to be harmless, by tests/hostile.
 HOSTILE = (
@@ -47,10 +49,10 @@ def submissions(lab: Lab, count: int = COUNT, seed: int = 1) -> Iterator[tuple[s
     """Yield (kind, text of the file), all of them different, in a mixed order."""
     draw = random.Random(f"{seed}/{lab.slug}")
     makers = list(_makers(lab))
-    rounds, rest = divmod(count, len(makers))
-    # The rest goes to the rarest kinds, which a lab with many wrong answers would crowd out.
-    often = Counter(kind for kind, _ in makers * rounds)
-    kinds = makers * rounds + sorted(makers, key=lambda maker: often[maker[0]])[:rest]
+    # Rare kinds are repeated first, because a lab with many wrong answers would crowd them out.
+    often = Counter(kind for kind, _ in makers)
+    rare = [maker for maker in makers if often[maker[0]] < _FEWEST]
+    kinds = list(islice(chain(makers, rare * (_FEWEST - 1), cycle(makers)), count))
     draw.shuffle(kinds)
     for number, (kind, make) in enumerate(kinds):
         made = make()
