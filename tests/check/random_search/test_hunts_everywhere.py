@@ -3,6 +3,9 @@
 The hunts of the lessons look where the lesson does; a player lets its learner break everything.
 """
 
+from dataclasses import replace
+from functools import partial
+
 import pytest
 
 from dsviz.check.random_search.chaos import USUAL, Schedule
@@ -41,10 +44,23 @@ def has_no_disk(target):
     return (target.system, target.variant) == ("immutability", "correct list")
 
 
+def unless_erased(check, trace):
+    verdict = check(trace)
+    return replace(verdict, status="undecided") if verdict.tag == "change lost" else verdict
+
+
+def as_promised(target, seed):
+    """Lesson 07's replicas have no disks. A crash may erase a last copy, but do no other harm."""
+    scenario = target.make(seed)
+    if target.system != "eventual_consistency":
+        return scenario
+    return replace(scenario, checks=tuple(partial(unless_erased, one) for one in scenario.checks))
+
+
 def found(target, seeds):
     stops = ("Crash", "PowerLoss") if has_no_disk(target) else ()
     kinds = tuple(kind for kind in USUAL if kind not in stops)
-    return hunt(target.make, seeds, Schedule(kinds, (1, 3), until=0.6))
+    return hunt(partial(as_promised, target), seeds, Schedule(kinds, (1, 3), until=0.6))
 
 
 @pytest.mark.parametrize("target", CORRECT)
@@ -164,3 +180,13 @@ def test_nothing_is_built_on_what_a_failed_sync_has_left(system, node):
 def test_such_a_hunt_finds_what_is_not_correct():
     [target] = targets("idempotence", "no key")
     assert found(target, range(12))
+
+
+def test_lesson_07_reports_an_erased_write_and_no_other_loss_is_excused():
+    [correct] = targets("eventual_consistency", "correct")
+    erased = hunt(correct.make, range(50), Schedule(USUAL, (1, 3), until=0.6))
+    assert "every replica that had it has crashed" in str(erased)
+    [skewed] = targets("eventual_consistency", "wall clocks")
+    scenario = as_promised(skewed, 0)
+    statuses = {one.check: one.status for one in scenario.judge(scenario.run(0))}
+    assert statuses["the later write stays"] == "violated"
