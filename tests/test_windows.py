@@ -160,7 +160,8 @@ def test_nothing_else_grades_without_the_sandbox(no_sandbox):
 def test_under_wine_every_lesson_runs_and_a_solved_lab_gets_its_grade(tmp_path):
     command = ["bash", ROOT / "tests/wine.sh", tmp_path, ROOT / "tests/smoke.py"]
     environment = os.environ | {"PY": sys.executable}
-    done = subprocess.run(command, capture_output=True, text=True, env=environment)
+    # Windows writes to a pipe in its code page, and the installers write UTF-8.
+    done = subprocess.run(command, capture_output=True, errors="backslashreplace", env=environment)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "10 of 10 points" in done.stdout
     assert done.stdout.count(".ipynb: ok") == len(list((ROOT / "course").rglob("*.ipynb")))
