@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 from math import inf
 
+from dsviz.check.timeline import timeline
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.consumer_groups.lab._assignment_properties import one_change, whole
 from dsviz.concepts.consumer_groups.lab._cluster import BOUND, CALM, HOP
@@ -151,12 +152,32 @@ def commits(trace: Trace) -> Verdict:
                 wrong = _wrong_answer(book, act, status, before)
             if wrong and status in STATUS[1:] and _became_stale(trace, act):
                 wrong = None
+            if wrong and status is None and _waited_for_disk(trace, act, stops):
+                wrong = None
         elif act.node == "coord" and act.what == "sent" and act.msg.kind == "assign":
             wrong = _wrong_offset(book, offsets, act.time, act.msg)
         if wrong is not None:
             return broken(name, wrong, act.time, act.seq)
         book.see(act)
     return Verdict(name, "ok", "The owners' commits were stored, and stale ones were rejected.")
+
+
+def _waited_for_disk(trace: Trace, commit: Act, stops: list[float]) -> bool:
+    """Whether an unanswered commit was still within its 500 ms, not counting syncs, at the next
+    crash or the end of the run. A timer that sends the answers waits behind a backlog of syncs,
+    but that is no excuse if other answers were sent meanwhile."""
+    end = next((stop for stop in stops if stop >= commit.time), trace.duration)
+    syncing, written = 0.0, None
+    for step in timeline(trace):
+        if step.node != "coord" or not commit.time <= step.time <= end:
+            continue
+        if step.sends("committed") and step.time > commit.time:
+            return False
+        if step.what == "write":
+            written = step.time
+        elif step.what == "synced" and written is not None:
+            syncing, written = syncing + step.time - written, None
+    return end - commit.time - syncing <= 500
 
 
 def _became_stale(trace: Trace, commit: Act) -> bool:
