@@ -53,7 +53,11 @@ def _wrong(op: Operation) -> str | None:
     least, more = divmod(len(partitions), len(members))
     sizes = sorted((len(mine) for mine in before.values()), reverse=True)
     needed = sum(max(0, size - least - (place < more)) for place, size in enumerate(sizes))
-    return f"moves {moved} partitions, and {needed} suffice" if moved > needed else None
+    return f"moves {_partitions(moved)}, and {needed} would do" if moved > needed else None
+
+
+def _partitions(number: int) -> str:
+    return "1 partition" if number == 1 else f"{number} partitions"
 
 
 def _listed(words: Any) -> str:
@@ -100,8 +104,8 @@ def judge_shares(trace: Trace, sticky: bool) -> Verdict:
         moved = _moved(book, generations[place - 1], g) if place and sticky else None
         if moved is not None and moved[0] > moved[1]:
             sentence = (
-                f"{_change(book, generations[place - 1], g)} moved {moved[0]} partitions at "
-                f"{at:,.0f} ms, and {moved[1]} suffice"
+                f"{_change(book, generations[place - 1], g)} moved {_partitions(moved[0])} at "
+                f"{at:,.0f} ms, and {moved[1]} would do"
             )
             return broken(name, sentence, at)
     return Verdict(name, "ok", "Loads were balanced, and few partitions moved.")
@@ -114,13 +118,17 @@ def whole(trace: Trace) -> Book:
     # As places in the order of what happened: two things may happen at the same time.
     joined: dict[str, int] = {}
     begun: dict[int, int] = {}
+    revoking: set[int] = set()  # the generations in which the next rebalance has started
     for place, act in enumerate(acts(trace)):
         if act.node == "coord" and act.what == "got" and act.msg.kind == "join":
             joined[act.msg.src] = place
+        elif act.what == "sent" and act.node == "coord" and act.msg.kind == "revoke":
+            revoking.add(book.newest)
         elif act.what == "sent" and act.node == "coord" and act.msg.kind == "assign":
             g, member = act.msg.generation, act.msg.dst
             known = member in book.shares.get(g, {})
-            if not known and joined.get(member, -1) > begun.setdefault(g, place):
+            queued = g in revoking and member in book._joining.get(g, ()) and not act.msg.offsets
+            if not known and (joined.get(member, -1) > begun.setdefault(g, place) or queued):
                 late.append((g, member))
         book.see(act)
     for g, member in late:
@@ -130,6 +138,8 @@ def whole(trace: Trace) -> Book:
 
 def one_change(book: Book, old: int, new: int) -> tuple[str, str] | None:
     """Return the only (change, member) between two generations, or None if there were several."""
+    if book._joining[old] - set(book.shares[old]):  # a queued join takes effect only now
+        return None
     changes = [(what, m) for during, what, m in book.changes if old <= during < new]
     left = {m for what, m in changes if what == "leave"}
     joined = {m for what, m in changes if what == "join"}

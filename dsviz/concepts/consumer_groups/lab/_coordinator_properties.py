@@ -9,10 +9,10 @@ from math import inf
 from dsviz.check.timeline import timeline
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.consumer_groups.lab._assignment_properties import one_change, whole
-from dsviz.concepts.consumer_groups.lab._cluster import BOUND, CALM, HOP
+from dsviz.concepts.consumer_groups.lab._cluster import BOUND, CALM, HOP, SLOW_SYNC
 from dsviz.concepts.consumer_groups.lab._history import Act, Book, acts, broken, count, ours
 from dsviz.sim.faults import Loss
-from dsviz.trace import Message, Trace
+from dsviz.trace import Trace
 
 STATUS = ("ok", "stale_generation", "not_owner")
 
@@ -155,29 +155,43 @@ def commits(trace: Trace) -> Verdict:
             if wrong and status is None and _waited_for_disk(trace, act, stops):
                 wrong = None
         elif act.node == "coord" and act.what == "sent" and act.msg.kind == "assign":
-            wrong = _wrong_offset(book, offsets, act.time, act.msg)
+            wrong = _wrong_offset(book, offsets, act)
         if wrong is not None:
             return broken(name, wrong, act.time, act.seq)
         book.see(act)
     return Verdict(name, "ok", "The owners' commits were stored, and stale ones were rejected.")
 
 
-def _waited_for_disk(trace: Trace, commit: Act, stops: list[float]) -> bool:
-    """Whether an unanswered commit was still within its 500 ms, not counting syncs, at the next
-    crash or the end of the run. A timer that sends the answers waits behind a backlog of syncs,
-    but that is no excuse if other answers were sent meanwhile."""
-    end = next((stop for stop in stops if stop >= commit.time), trace.duration)
+def _in_time(trace: Trace, commit: Act, at: float) -> bool:
+    """Whether a commit is still within its 500 ms, not counting the time spent in syncs."""
     syncing, written = 0.0, None
     for step in timeline(trace):
-        if step.node != "coord" or not commit.time <= step.time <= end:
+        if step.node != "coord" or not commit.time <= step.time <= at:
             continue
-        if step.sends("committed") and step.time > commit.time:
-            return False
         if step.what == "write":
             written = step.time
         elif step.what == "synced" and written is not None:
-            syncing, written = syncing + step.time - written, None
-    return end - commit.time - syncing <= 500
+            # Any longer, and the coordinator has put the sync off.
+            syncing, written = syncing + min(step.time - written, SLOW_SYNC), None
+    return at - commit.time - syncing <= 500
+
+
+def _waited_for_disk(trace: Trace, commit: Act, stops: list[float]) -> bool:
+    """Whether an unanswered commit was still waiting its turn at the next crash or the end of the
+    run. It was skipped instead if a later commit of the same member was answered, or if the
+    answers ahead of it came to an end."""
+    end = next((stop for stop in stops if stop >= commit.time), trace.duration)
+    history, later, answered = acts(trace), set(), end
+    for act in history[history.index(commit) + 1 :]:
+        if act.node != "coord" or act.time > end:
+            continue
+        if act.what == "got" and act.msg.src == commit.msg.src:
+            later.add(act.msg.id)
+        elif act.what == "sent" and act.msg.kind == "committed" and act.time > commit.time:
+            if act.msg.re in later:
+                return False
+            answered = act.time
+    return end - answered <= 2 * SLOW_SYNC and _in_time(trace, commit, end)
 
 
 def _became_stale(trace: Trace, commit: Act) -> bool:
@@ -192,7 +206,7 @@ def _became_stale(trace: Trace, commit: Act) -> bool:
         if msg.kind == "assign" and msg.generation > request.generation:
             kept = kept or request.partition in msg.offsets
         elif msg.kind == "committed" and msg.re == request.id:
-            return kept and act.time <= commit.time + 500
+            return kept and _in_time(trace, commit, act.time)
     return False
 
 
@@ -229,10 +243,11 @@ def _wrong_answer(book: Book, act: Act, status: str | None, before: int) -> str 
     return None
 
 
-def _wrong_offset(book: Book, offsets: Offsets, time: float, msg: Message) -> str | None:
+def _wrong_offset(book: Book, offsets: Offsets, act: Act) -> str | None:
+    time, msg = act.time, act.msg
     for p, begin in sorted(msg.offsets.items()):
         share = book.holder.get(p)
-        if share and share.member == msg.dst:
+        if (share and share.member == msg.dst) or book._releasing(p, act):
             continue  # it goes on where it is
         kept, since = offsets.kept.get(p, (0, 0.0))
         if begin < kept:

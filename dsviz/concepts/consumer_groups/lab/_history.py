@@ -12,7 +12,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.concepts.consumer_groups.lab._cluster import SCRIPT, SESSION, SIZED, SMALL
 from dsviz.trace import Message, Trace
 
-_QUEUED = 500  # how long a join may wait in the coordinator's own queue, in ms
+_QUEUED = 500  # how long a message may wait in the coordinator's own queue, in ms
 
 
 class Act(NamedTuple):
@@ -66,7 +66,7 @@ class Share(NamedTuple):
     member: str
     generation: int
     since: float
-    certain: bool = True  # false if a queued join or a timeout may have ended it
+    certain: bool = True  # false if a queued message or a timeout may have ended it
 
 
 class Book:
@@ -85,7 +85,9 @@ class Book:
         # (the generation that was newest, join or leave, member)
         self.changes: list[tuple[int, str, str]] = []
         self.lives = 0
-        self._queued_until: dict[str, float] = {}  # for each member that has joined again
+        self._rejoined: dict[str, float] = {}
+        # generation -> the members whose join may still have been queued when it began
+        self._joining: dict[int, set[str]] = {}
         self._delivery = -1  # the event in which the latest message arrived
 
     def see(self, act: Act) -> None:
@@ -113,7 +115,7 @@ class Book:
             self._free(act.time, msg.src)
             if msg.kind == "join":
                 if msg.src in self.joined:
-                    self._queued_until[msg.src] = act.time + _QUEUED
+                    self._rejoined[msg.src] = act.time
                 self.joined[msg.src] = act.time
                 self.members.add(msg.src)
             else:
@@ -134,12 +136,25 @@ class Book:
         self.begun.setdefault(g, act.time)
         self.life.setdefault(g, self.lives)
         self.shares.setdefault(g, {}).setdefault(member, tuple(sorted(msg.offsets)))
-        # A timer that drains a queue may send this before it reaches the member's join.
-        certain = act.cause == self._delivery or act.time >= self._queued_until.get(member, 0)
+        if g not in self._joining:
+            self._joining[g] = {m for m in self.members if self._queued(self.joined[m], act)}
+        rejoining = member in self._rejoined and self._queued(self._rejoined[member], act)
         for p in msg.offsets:
             share = self.holder.get(p)
             since = share.since if share and share.member == member else act.time
-            self.holder[p] = Share(member, g, since, certain)
+            self.holder[p] = Share(member, g, since, not (rejoining or self._releasing(p, act)))
+
+    def _queued(self, arrival: float, sent: Act) -> bool:
+        """Whether a timer that drains a queue may have sent this before it reached a message."""
+        return sent.cause != self._delivery and sent.time < arrival + _QUEUED
+
+    def _releasing(self, p: int, assign: Act) -> bool:
+        """Whether an assignment repeats a partition whose release may still be queued."""
+        if p not in self.freed:
+            return False
+        share, arrival = self.freed[p]
+        repeated = (share.member, share.generation) == (assign.msg.dst, assign.msg.generation)
+        return repeated and self._queued(arrival, assign)
 
     def silent(self, member: str, at: float) -> bool:
         """Whether the coordinator has not heard of a member for a session."""
