@@ -20,7 +20,16 @@ from offered import NOT_IMPORTABLE, attributes, offered, public
 from dsviz import old_names, tour
 
 GOLDEN = Path(__file__).parent / "golden"
-RELEASES = ("e4beee7", "9be3350", "5eb8cae", "d798838", "13901e9", "b866c33c", "62c91224")
+RELEASES = (
+    "e4beee7",
+    "9be3350",
+    "5eb8cae",
+    "d798838",
+    "13901e9",
+    "b866c33c",
+    "62c91224",
+    "ab59f6c4",
+)
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 

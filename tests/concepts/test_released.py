@@ -15,7 +15,7 @@ RELEASED = ROOT / "tests" / "released"
 #: d798838 has only the addresses.
 RECORDED = {
     one: json.loads((RELEASED / f"lessons-{one}.json").read_text(encoding="utf-8"))
-    for one in ("5eb8cae", "d798838", "13901e9", "b866c33c", "62c91224")
+    for one in ("5eb8cae", "d798838", "13901e9", "b866c33c", "62c91224", "ab59f6c4")
 }
 LESSONS = RECORDED["5eb8cae"]
 #: The lessons whose old code CI runs. Add a lesson when you rewrite it.
@@ -23,6 +23,7 @@ QUICK = {
     "13901e9": ("04", "07", "11", "16", "17", "18", "19", "20"),
     "b866c33c": ("04",),
     "62c91224": ("10",),
+    "ab59f6c4": ("03",),
 }
 HUNTS = json.loads((RELEASED / "hunts-version1.json").read_text(encoding="utf-8"))
 
@@ -81,12 +82,15 @@ def test_a_link_to_a_solved_challenge_still_wins(slug):
 
 @pytest.mark.parametrize(
     ("release", "slug"),
-    lessons_of("13901e9") + lessons_of("b866c33c", "04") + lessons_of("62c91224", "08"),
+    lessons_of("13901e9")
+    + lessons_of("b866c33c", "04")
+    + lessons_of("62c91224", "08")
+    + lessons_of("ab59f6c4", "03"),
 )
 def test_a_link_to_a_challenge_of_version_2_still_wins(release, slug):
     player = adversary(slug, link=RECORDED[release][slug]["link"])
     # Before 62c91224, this challenge called a write lost that was only late.
-    if slug == "08-leader-follower-replication" and release != "62c91224":
+    if slug == "08-leader-follower-replication" and release in ("13901e9", "b866c33c"):
         assert player.faults
         assert player.verdicts[0].ok
     else:

@@ -93,7 +93,9 @@ class _Browser:
     platform, stdlib_module_names = "emscripten", sys.stdlib_module_names
 
 
-@pytest.mark.parametrize("release", ["9be3350", "d798838", "13901e9", "b866c33c", "62c91224"])
+@pytest.mark.parametrize(
+    "release", ["9be3350", "d798838", "13901e9", "b866c33c", "62c91224", "ab59f6c4"]
+)
 def test_an_old_given_cell_is_recognized_in_any_layout(release):
     archive = zipfile.Path(ROOT / "tests" / "released" / f"notebooks-{release}.zip", "solutions/")
     for slug in (folder.name for folder in archive.iterdir()):
