@@ -181,7 +181,7 @@ endef
 
 # What an editable install copies: a change needs a new one.
 INSTALLED := pyproject.toml constraints.txt dsviz/lab_settings.json \
-  $(wildcard dsviz/labextension/*.json dsviz/labextension/static/* dsviz/widgets/pictures.css)
+  $(wildcard dsviz/labextension/*.json dsviz/labextension/lib/* dsviz/widgets/pictures.css)
 
 # The learner's settings may choose a mirror, but not where the packages go.
 OWN_PIP := env -u PIP_TARGET -u PIP_PREFIX PIP_USER=0 PIP_ROOT=/ PIP_PYTHON="$(abspath $(PY))" "$(PY)" -m pip

@@ -52,7 +52,7 @@ MAY_IMPORT = {
 # The roof: what people call. It may use the whole house, except `commands`, which calls it.
 ROOF = {
     "__init__", "__main__", "authoring", "classroom", "commands", "lesson", "slides",
-    "student_package", "trust", "web", "withdrawn", "oncall", "practice",
+    "student_package", "trust", "web", "withdrawn", "oncall", "practice", "_resume",
 }  # fmt: skip
 
 # The one place each where a lower part reaches up, and why.

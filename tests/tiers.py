@@ -95,6 +95,9 @@ EXTENDED = (
     "tests/engines/test_servers.py",
     "tests/oncall/test_shop_isolation.py",
     "tests/oncall/test_shop_servers.py::test_nothing_is_left_however_it_ends",
+    "tests/browser/test_coming_back.py::test_three_days",
+    "tests/browser/test_coming_back.py::test_an_untrusted_notebook_gets_no_button_and_runs_no_script",
+    "tests/grading/test_interrupt.py",
     # One path through each kind of page.
     "tests/browser/test_adversary.py::test_a_schedule_is_found_scored_and_shared",
     "tests/browser/test_lab.py::test_a_learner_sees_three_different_results_and_opens_the_hints",

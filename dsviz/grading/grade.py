@@ -67,7 +67,13 @@ def grade(
 
     with closing(pool):
         with ThreadPoolExecutor(at_once) as threads:
-            for future in [threads.submit(work) for _ in range(min(at_once, len(checks)))]:
+            # This thread works too, because only it can be interrupted.
+            others = [threads.submit(work) for _ in range(min(at_once, len(checks)) - 1)]
+            try:
+                work()
+            finally:
+                list(left)  # leaves the others no further check
+            for future in others:
                 future.result()
         answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
         without_cause = Reporter(submission.code(), lambda failure: None)

@@ -47,7 +47,7 @@ class Desk(Kit):
 
     _esm = script(*SCRIPTS, "on_call_answer", "on_call")
     _css = STYLE
-    verbs = ("begin", "follow", "act", "again", "leave")
+    verbs = ("begin", "follow", "act", "again", "leave", "_restore")
 
     def __init__(self, code: str, play: Callable[[Incident | None, Outcome | None], None]) -> None:
         self._play = play
@@ -67,6 +67,11 @@ class Desk(Kit):
 
     def follow(self, code: Any) -> None:
         self._show(from_code(code))
+
+    def _restore(self, bookmark: Any) -> None:
+        """Reopen the unfinished incident that the extension has kept in this cell's metadata."""
+        if self._incident is None:
+            self.follow(bookmark)
 
     def again(self) -> None:
         self._show(self._incident)
@@ -109,11 +114,13 @@ class Desk(Kit):
         current = self._incident
         if current is None:
             every = pages().values()
-            return {"pages": [[p.id, p.title, len(solved_causes(p)), len(p.causes)] for p in every]}
+            rows = [[p.id, p.title, len(solved_causes(p)), len(p.causes)] for p in every]
+            return {"pages": rows, "bookmark": None}
         page, groups = current.page, current.groups_at("")
         charts = [[expand(nodes, groups), name] for nodes, name in page.dashboard]
         return {
             "code": current.code,
+            "bookmark": None if self._steps or current.code in self._debriefed else current.code,
             "page": page.text,
             "about": page.about,
             "paged_at": page.paged_at,

@@ -27,7 +27,7 @@ WHEEL = "Wheel-Version: 1.0\nGenerator: dsviz\nRoot-Is-Purelib: true\nTag: py3-n
 SHARED_DATA = {
     "dsviz/lab_settings.json": "share/jupyter/lab/settings/overrides.d/dsviz.json",
     "dsviz/labextension": "share/jupyter/labextensions/dsviz",
-    "dsviz/widgets/pictures.css": "share/jupyter/labextensions/dsviz/static/pictures.css",
+    "dsviz/widgets/pictures.css": "share/jupyter/labextensions/dsviz/lib/pictures.css",
 }
 
 

@@ -2,22 +2,16 @@
 
 from __future__ import annotations
 
-import keyword
-import re
 import sys
 from collections.abc import Callable, Sequence
 from types import ModuleType
 from typing import Any, NamedTuple
 
 from dsviz import lesson
-from dsviz.grading._notebook.lab_versions import class_names
 from dsviz.grading._notebook.magics import python_of
-from dsviz.grading.syntax import NOT_PYTHON, tree
 from dsviz.lesson._lab import _frontend
-from dsviz.web.needs import needs
+from dsviz.web.needs import _parsable, needs
 from dsviz.web.session import Output, Session
-
-_ASSIGNED = re.compile(r"^(\w+) *=", re.MULTILINE)
 
 
 class PageCell(NamedTuple):
@@ -95,17 +89,3 @@ class _History:
             {"cell_type": "code", "id": id, "execution_count": count, "source": source}
             for id, count, source in ran
         ]
-
-
-def _parsable(source: str) -> str:
-    """Return a cell or, if it has a syntax error, code that defines the names it was meant to."""
-    try:
-        tree(source)
-    except NOT_PYTHON:
-        names = (*class_names(source), *_ASSIGNED.findall(source))
-        return "\n".join(f"{name} = None" for name in names if _is_name(name))
-    return source
-
-
-def _is_name(word: str) -> bool:
-    return word.isidentifier() and not keyword.iskeyword(word)

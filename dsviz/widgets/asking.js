@@ -4,20 +4,22 @@ const PATIENCE_MS = 2500; // without an answer, after which one is told why
 
 /** Sends messages to the kernel; `tell(text)` says what is the matter, and "" when it is over. */
 export class Asking {
-  constructor(send, tell) {
-    Object.assign(this, { send, tell });
+  constructor(root, send, tell) {
+    Object.assign(this, { root, send, tell });
   }
 
   ask(message) {
     clearTimeout(this.timer);
     this.timer = setTimeout(() => {
-      this.tell("Python has not responded yet. If it is busy with another cell or a long run, wait or click ■ in the toolbar to interrupt it. If the kernel was restarted, run this cell again.");
+      this.tell("Python has not responded yet. If it is busy with another cell or a long run, wait or click ■ in the toolbar to interrupt it.");
     }, PATIENCE_MS);
     try {
       this.send(message, () => this.answered());
     } catch {
       this.answered();
-      this.tell("That did not work because the Python kernel has stopped or was restarted. Run this cell again.");
+      // The extension cancels this event if the cell has its Continue button.
+      if (!this.root.dispatchEvent(new Event("dsviz:offline", { bubbles: true, cancelable: true }))) return;
+      this.tell("That did not work because the Python kernel has stopped or was restarted. Select this cell, choose Run › Run All Above Selected Cell, and then press Shift+Enter.");
     }
   }
 
@@ -26,10 +28,4 @@ export class Asking {
     clearTimeout(this.timer);
     this.tell("");
   }
-}
-
-/** Send a message of an anywidget; `done` is called when the kernel has dealt with it. */
-export function sendTo(model, message, done) {
-  const status = ({ content }) => content.execution_state === "idle" && done();
-  model.send(message, { iopub: { status } });
 }

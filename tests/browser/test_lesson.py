@@ -197,8 +197,9 @@ def test_an_answer_that_nobody_hears_is_not_lost_in_silence(page: Any) -> None:
     shown = page("e2-predict")
     shown.get_by_label("Ann: v2, Bob: v1").check()
     restart_kernel(shown)
+    shown.locator(".ds-saved").first.wait_for()
     shown.get_by_role("button", name="Save prediction").click()
-    shown.locator(".ds-kit").get_by_text("Run this cell again").wait_for(timeout=10_000)
+    shown.get_by_text("Click Continue first").wait_for(timeout=10_000)
     assert shown.get_by_label("Ann: v2, Bob: v1").is_checked(), "the answer still stands there"
 
 

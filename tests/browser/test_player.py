@@ -257,7 +257,7 @@ def test_a_click_that_nobody_hears_says_so(watch: Any) -> None:
     player.restart_kernel()
     player.node("r2").click()
     player.menu_item("Crash").click()
-    player.wait_for_text("the Python kernel has stopped or was restarted. Run this cell again.")
+    player.page.get_by_text("Click Continue first").wait_for()
     assert player.chips() == ["crash r1"]
     assert player.page.errors == []
 

@@ -142,4 +142,4 @@ def test_a_notebook_that_is_opened_another_day_shows_its_players(watch: Any) -> 
     assert again.time == 62
     again.node("r2").click()
     again.menu_item("Crash").click()
-    again.wait_for_text("run this cell again")
+    again.page.get_by_text("Click Continue first").wait_for()

@@ -33,6 +33,6 @@ if [ "$1" = bundle ]; then
 else
     cp $HERE/eslint.config.js $TOOLS # beside the packages that it imports
     $TOOLS/node_modules/.bin/eslint --config $TOOLS/eslint.config.js dsviz/widgets/player_parts dsviz/widgets/asking.js \
-        dsviz/web/assets dsviz/web/libraries
+        dsviz/widgets/connection.js dsviz/labextension/lib dsviz/web/assets dsviz/web/libraries
     bundle | cmp -s - $BUNDLE || { echo "$BUNDLE is out of date. Run: make player" >&2; exit 1; }
 fi

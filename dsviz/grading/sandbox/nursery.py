@@ -196,6 +196,9 @@ class Nursery:
                 return True
         except OSError:
             pass
+        except KeyboardInterrupt:  # no caller has this nursery yet
+            self.close()
+            raise
         self.close()
         return False
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from html import escape
 from pathlib import Path
@@ -28,12 +29,13 @@ class Submit(NextStep):
     """Only a click grades, so *Run All* does not. The page saves first, and says which file."""
 
     _esm = script("paths", "path_links", "submit")
-    verbs = (*NextStep.verbs, "_grade")
+    verbs = (*NextStep.verbs, "_grade", "_restore")
 
     def __init__(self, slug: str, grader: Grader) -> None:
         self._command = f"%run -m dsviz grade {slug}.ipynb"
         self._grader, self._progress = grader, ""
-        self._result: Grade | None = None
+        self._latest: dict[str, Any] | None = None  # a grade, with its time
+        self._stopped = False
         self._is_last = not is_problem(slug)  # a problem goes on with its debrief
         super().__init__(f"../labs/{slug}/{slug}")
 
@@ -46,18 +48,25 @@ class Submit(NextStep):
             self._progress = f"Grading {file.name}: {done} of {total} checks are done…"
             self.refresh()
 
-        self._result, self._progress = None, f"Grading {file.name}…"
+        self._stopped, self._progress = False, f"Grading {file.name}…"
         try:
             self.refresh()
-            self._result = self._grader(file, show)
-        finally:  # also after an interrupt
+            self._latest = self._grader(file, show)._asdict() | {"time": int(time.time())}
+        except KeyboardInterrupt:
+            self._stopped = True
+        finally:
             self._progress = ""
             self.refresh()
 
+    def _restore(self, bookmark: Any) -> None:
+        """Show the grade that the extension has kept in this cell's metadata."""
+        match bookmark:
+            case {"status": str(), "title": str(), "report": str(), "time": int()}:
+                self._latest = self._latest or bookmark
+
     def state(self) -> dict[str, Any]:
-        result = self._result and self._result._asdict()
-        own = {"result": result, "progress": self._progress, "command": self._command}
-        return super().state() | own | {"isLast": self._is_last}
+        own = {"bookmark": self._latest, "progress": self._progress, "command": self._command}
+        return super().state() | own | {"isLast": self._is_last, "stopped": self._stopped}
 
     def __repr__(self) -> str:
         return f"To see your grade, save the notebook and run this in a new cell: {self._command}"

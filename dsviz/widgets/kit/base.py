@@ -24,7 +24,8 @@ HERE = Path(__file__).parent
 def script(*names: str) -> str:
     """Return the JavaScript module of a widget: the shared parts, then its own."""
     parts = ("text_size", "kit", *names)
-    files = (HERE.parent / "asking.js", *(HERE / f"{part}.js" for part in parts))
+    shared = (HERE.parent / "asking.js", HERE.parent / "connection.js")
+    files = (*shared, *(HERE / f"{part}.js" for part in parts))
     return "\n".join(file.read_text(encoding="utf-8") for file in files)
 
 

@@ -10,7 +10,7 @@ function view(kit) {
       "div",
       { className: "dk-head" },
       h("span", { className: "dk-tag", text: "Interview" }),
-      h("span", { className: "dk-soft", text: `Answer aloud first, then compare. ${rated} of ${cards.length} rated.` }),
+      h("span", { className: "dk-soft dk-tally", text: `Answer aloud first, then compare. ${rated} of ${cards.length} rated.` }),
     ),
     ...cards.map((card) => cardView(kit, card)),
     ...boards.map((board) => boardView(kit, board)),

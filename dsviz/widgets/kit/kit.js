@@ -59,6 +59,7 @@ function savedNote({ root, state }) {
 }
 
 export default {
+  initialize,
   render({ model, el }) {
     // The attribute keeps Jupyter's own shortcuts away from what is typed here.
     const root = h("section", { className: "ds-kit", "data-lm-suppress-shortcuts": "true" });
@@ -66,15 +67,19 @@ export default {
     el.append(root, live);
     const trouble = h("p", { className: "dk-problem", role: "alert" });
     const problem = h("p", { className: "dk-problem", role: "alert" });
-    const asking = new Asking((message, done) => sendTo(model, message, done), (text) => {
+    const asking = new Asking(root, (message, done) => sendTo(model, message, done), (text) => {
       trouble.textContent = text;
-      if (text) root.append(trouble);
-      else trouble.remove();
+      if (!text) return trouble.remove();
+      // The end of a long quiz is out of sight.
+      (root.querySelector("fieldset:focus-within") ?? root).append(trouble);
     });
     const kit = {
       root,
       get state() {
         return model.get("_view");
+      },
+      get isLive() {
+        return isLive(model);
       },
       send: (verb, more = {}) => asking.ask({ do: verb, ...more }),
       announce: (text) => {
@@ -101,8 +106,10 @@ export default {
       kit.draw();
     };
     model.on("change:_view", changed);
+    const unwatch = watchConnection(model, el, changed);
     kit.draw();
     return () => {
+      unwatch();
       model.off("change:_view", changed);
       untheme();
       stopZooming();

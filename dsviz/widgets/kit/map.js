@@ -17,7 +17,7 @@ function view(kit) {
       "div",
       { className: "dk-head" },
       h("span", { className: "dk-tag", text: "Map" }),
-      h("span", { className: "dk-soft", text: `${done} of ${concepts.length} lessons finished. Those with a dashed border are not on your path.` }),
+      h("span", { className: "dk-soft dk-tally", text: `${done} of ${concepts.length} lessons finished. Those with a dashed border are not on your path.` }),
     ),
     ...[...new Set(concepts.map((one) => one.part))].flatMap((part) => [
       h("p", { className: "dk-part-title", text: part }),

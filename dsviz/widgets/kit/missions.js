@@ -10,7 +10,7 @@ function view(kit) {
       "div",
       { className: "dk-head" },
       h("span", { className: "dk-tag", text: "Missions" }),
-      h("span", { className: "dk-soft", text: `${done} of ${items.length} done` }),
+      h("span", { className: "dk-soft dk-tally", text: `${done} of ${items.length} done` }),
     ),
     h("ol", {}, ...items.map((item, number) => mission(kit, item, number))),
   );

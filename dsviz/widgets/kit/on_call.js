@@ -11,13 +11,13 @@ function pageList(kit) {
   kit.belowProblem = null;
   const sum = (column) => pages.reduce((total, page) => total + page[column], 0);
   const item = ([id, title, solved, causes]) =>
-    h("li", {}, button(title, () => kit.send("begin", { id }), { "data-key": id }), h("span", { className: "dk-soft", text: `${solved} of ${causes} causes solved` }));
+    h("li", {}, button(title, () => kit.send("begin", { id }), { "data-key": id }), h("span", { className: "dk-soft dk-tally", text: `${solved} of ${causes} causes solved` }));
   const field = h("input", { type: "text", "aria-label": "The code or link of an incident", placeholder: "Code or link", value: kit.local.typed ?? "", "data-key": "code" });
   const open = () => kit.send("follow", { code: field.value });
   field.addEventListener("input", () => (kit.local.typed = field.value));
   field.addEventListener("keydown", ({ key }) => key === "Enter" && open());
   return [
-    h("div", { className: "dk-head" }, button("Page me", () => kit.send("begin"), { primary: true, "data-key": "page" }), h("span", { text: `You have solved ${sum(2)} of ${sum(3)} causes. Or choose a page:` })),
+    h("div", { className: "dk-head" }, button("Page me", () => kit.send("begin"), { primary: true, "data-key": "page" }), h("span", { className: "dk-tally", text: `You have solved ${sum(2)} of ${sum(3)} causes. Or choose a page:` })),
     h("ul", { className: "dc-pages" }, ...pages.map(item)),
     h("div", { className: "dc-tools" }, field, button("Open a shared incident", open, { "data-key": "open" })),
   ];

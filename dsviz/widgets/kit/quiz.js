@@ -12,7 +12,7 @@ function view(kit) {
       "div",
       { className: "dk-head" },
       h("span", { className: "dk-tag", text: "Quiz" }),
-      h("span", { className: "dk-soft", text: `${right} of ${items.length} correct` }),
+      h("span", { className: "dk-soft dk-tally", text: `${right} of ${items.length} correct` }),
       h("span", { className: "dk-space" }),
       tried && button("Start over", () => kit.send("again"), { "data-key": "again" }),
     ),

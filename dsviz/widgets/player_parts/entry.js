@@ -5,7 +5,7 @@
 // The default export is the anywidget.
 // Columns are made by dsviz/draw/columns.py and packed by packing.py, colours by theme.py.
 
-import { sendTo } from "../asking.js";
+import { initialize, sendTo, watchConnection } from "../connection.js";
 import { Run } from "./run.js";
 import { PlayerView } from "./view.js";
 
@@ -76,11 +76,13 @@ function render({ model, el }) {
   tasked();
   model.on("change:_view", changed);
   model.on("change:_tasks", tasked);
+  const unwatch = watchConnection(model, el, () => mounted.player.asking.answered());
   return () => {
+    unwatch();
     model.off("change:_view", changed);
     model.off("change:_tasks", tasked);
     mounted.destroy();
   };
 }
 
-export default { render };
+export default { initialize, render };

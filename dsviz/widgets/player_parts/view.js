@@ -33,7 +33,6 @@ export class PlayerView extends Surroundings {
     super();
     this.hooks = hooks ?? {};
     this.trouble = ""; // with Python
-    this.asking = new Asking(this.hooks.send, (text) => this.setTrouble(text));
     this.active = 0;
     this.hidden = new Set();
     this.ghosts = true;
@@ -41,6 +40,7 @@ export class PlayerView extends Surroundings {
     this.look = 0; // grows when colours or runs change, so that what is kept is painted anew
     this.hurried = false; // in most frames of a playing run words and fields are left as they are
     this.root = h("div", { class: "ds-player", role: "region" });
+    this.asking = new Asking(this.root, this.hooks.send, (text) => this.setTrouble(text));
     this.build();
     this.menu = new Menu(this);
     this.root.player = this; // for the benchmark

@@ -1,0 +1,64 @@
+"""A notebook's code cells, and which of them its kernel has already run."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Container, Sequence
+from typing import Any, NamedTuple
+
+from dsviz.grading._notebook.magics import python_of
+from dsviz.grading._notebook.statements import statements
+from dsviz.web.needs import _Names, _parsable
+
+
+class CodeCell:
+    """A cell as the notebook has it in `data`, and as plain Python that always parses."""
+
+    def __init__(self, place: int, data: dict[str, Any]) -> None:
+        self.place, self.data = place, data
+        self.id: str = data["id"]
+        self.source = "".join(data["source"])
+        self.python = _parsable(python_of(self.source))
+        self.parts = statements(self.python)
+        names = _Names()
+        names.visit(ast.parse(self.python))
+        self.binds, self.uses = names.made, names.needed
+        own = (one for one in self.parts if not isinstance(one.node, ast.Import | ast.ImportFrom))
+        self.assigns = {name for one in own for name in one.binds}
+
+    def __str__(self) -> str:
+        first = self.source.strip().partition("\n")[0]
+        return f"the cell that begins “{first[:60]}”"
+
+
+class UnclearError(Exception):
+    """The learner has to decide what to run, beginning with `cell`."""
+
+    def __init__(self, advice: str, cell: CodeCell) -> None:
+        super().__init__(advice)
+        self.cell = cell
+
+
+class Kernel(NamedTuple):
+    """The stripped sources that a kernel has run, in order, and its variables."""
+
+    history: Sequence[str]
+    names: Container[str]
+
+    def still_to_run(
+        self, needed: Sequence[CodeCell], target: CodeCell, cells: Sequence[CodeCell]
+    ) -> list[CodeCell]:
+        """Return the needed cells whose results the kernel lacks, and then the target."""
+        counts = {source: count for count, source in enumerate(self.history, 1)}
+        ran = {cell: counts.get(cell.source.strip(), 0) for cell in cells}
+        used = target.uses.union(*(cell.uses for cell in needed))
+        chosen = []
+        for cell in needed:
+            failed = any(name not in self.names for name in cell.binds & used)
+            results = used & cell.assigns.union(*(one.changes for one in cell.parts))
+            # Continuing in several places can run cells out of order.
+            later = (other for other in cells[: cell.place] if ran[other] > ran[cell])
+            if not ran[cell] or failed or any(other.assigns & results for other in later):
+                chosen.append(cell)
+                ran[cell] = len(self.history) + len(chosen)
+        return [*chosen, target]

@@ -1,0 +1,30 @@
+// The extension's only use of private interfaces, and its only patches.
+
+export const WIDGET_VIEW = "application/vnd.jupyter.widget-view+json";
+
+/**
+ * Call `render({ renderer, output, manager, showWidget })` for each widget output of a notebook.
+ *
+ * ipywidgets has no hook for a missing model, and replaces any other factory for its MIME type. It
+ * also hands its manager only to its own renderers, which keep a promise of it in `_manager`.
+ * If that is missing, widgets are rendered as usual.
+ */
+export function interceptWidgets(rendermime, render) {
+  const create = rendermime.createRenderer.bind(rendermime);
+  rendermime.createRenderer = (mimeType) => {
+    const renderer = create(mimeType);
+    const manager = mimeType === WIDGET_VIEW && renderer._manager?.promise;
+    if (manager && renderer.addWidget) {
+      const original = renderer.renderModel.bind(renderer);
+      renderer.renderModel = (output) => render({ renderer, output, manager, showWidget: () => original(output) });
+    }
+    return renderer;
+  };
+}
+
+/** Make a document's saves wait for each other. JupyterLab reports an overlap as a conflict. */
+export function serializeSaves(context) {
+  const save = context.save.bind(context);
+  let last = Promise.resolve();
+  context.save = (...options) => (last = last.catch(() => {}).then(() => save(...options)));
+}

@@ -1,0 +1,70 @@
+// What the course needs of JupyterLab before any cell has run.
+
+import { followLink } from "./links.js";
+import { config, panelOf } from "./page.js";
+import { SavedState } from "./saved_state.js";
+import { SavedViews } from "./saved_views.js";
+import { nameBrowserTab, nameTabs } from "./tabs.js";
+
+const PATH_CELL = "# Run this cell to see your path.\nfrom dsviz.lesson import concept_map\n\nconcept_map()";
+
+function addStyles() {
+  for (const name of ["tabs.css", "saved_views.css", "pictures.css"]) {
+    const link = document.createElement("link");
+    document.head.append(Object.assign(link, { rel: "stylesheet", href: new URL(name, import.meta.url) }));
+  }
+}
+
+// The terminal's own startup files may have put another Python first. No notebook has a say in
+// what is typed.
+async function goOnCall(commands) {
+  const { staticDir = "" } = config();
+  const prefix = staticDir.match(/^(\/[^']*)\/share\/jupyter\//)?.[1];
+  const line = `${prefix ? `PATH='${prefix}/bin':"$PATH" ` : ""}python -m dsviz oncall\r`;
+  const terminal = await commands.execute("terminal:create-new");
+  terminal.content.session.send({ type: "stdin", content: [line] });
+}
+
+// Only Python knows where the learner is. Only this exact code is run, and only if it is trusted.
+async function showPath({ commands, shell }) {
+  const panel = shell.currentWidget;
+  if (!panel?.context?.path.endsWith("course/your-path.ipynb") || !panel.sessionContext) return;
+  await Promise.all([panel.context.ready, panel.sessionContext.ready]);
+  const index = [...panel.model.cells].findIndex((cell) => cell.trusted && cell.sharedModel.getSource() === PATH_CELL);
+  if (index < 0 || shell.currentWidget !== panel) return;
+  panel.content.deselectAll();
+  panel.content.activeCellIndex = index;
+  commands.execute("notebook:run-cell");
+}
+
+function watchNotebooks({ commands, docRegistry, shell }) {
+  const states = new WeakMap(); // by context, which the views of one file share
+  docRegistry.addWidgetExtension("Notebook", {
+    createNew(panel, context) {
+      if (!states.has(context)) states.set(context, new SavedState(context, commands));
+      new SavedViews(panel, states.get(context));
+    },
+  });
+  addEventListener("dsviz:save", ({ target, detail }) => {
+    const context = panelOf(shell, target)?.context;
+    detail.saved = states.get(context)?.saveForGrade().then(() => ({ root: config().serverRoot ?? "", path: context.localPath }));
+  });
+}
+
+function activate(app) {
+  const { commands, shell, restored } = app;
+  addEventListener("click", (event) => followLink(app, event), true);
+  watchNotebooks(app);
+  addStyles();
+  addEventListener("dsviz:on-call", () => goOnCall(commands));
+  const update = () => {
+    nameTabs(shell);
+    showPath(app);
+  };
+  shell.currentChanged?.connect(update);
+  restored.then(update);
+  const titles = new MutationObserver(() => nameBrowserTab(shell));
+  titles.observe(document.querySelector("title"), { childList: true });
+}
+
+export default { id: "dsviz:course", autoStart: true, activate };

@@ -1,0 +1,63 @@
+// Runs a cell after the cells that it needs. dsviz/_resume/ chooses them.
+
+const BY_HAND = "Select this cell, choose Run › Run All Above Selected Cell, and then press Shift+Enter.";
+
+const queues = new WeakMap(); // a second click must see what the first one has run
+
+const recordsOf = (cell) => cell.model.outputs.toJSON().filter(({ metadata }) => metadata?.dsviz);
+
+/** The notebook without its pictures and widget state, which can be megabytes. */
+function outline(model) {
+  const brief = ({ output_type, metadata, data }) => ({ output_type, metadata, data: { "text/plain": String(data?.["text/plain"] ?? "").slice(0, 80) } });
+  const cells = [...model.cells].filter(({ type }) => type === "code").map((cell) => ({ ...cell.toJSON(), id: cell.id }));
+  return { metadata: { dsviz: model.getMetadata("dsviz") }, cells: cells.map((cell) => ({ ...cell, outputs: cell.outputs.map(brief) })) };
+}
+
+async function planFor({ model, sessionContext }, cell) {
+  await sessionContext.ready;
+  if (sessionContext.hasNoKernel) await sessionContext.changeKernel({ name: model.defaultKernelName });
+  // A JSON string is also a Python string, so the notebook's text stays text.
+  const request = JSON.stringify(JSON.stringify([outline(model), cell.model.id]));
+  const plan = `__import__("dsviz._resume")._resume.reply_to(${request}, get_ipython())`;
+  const { content } = await sessionContext.session.kernel.requestExecute({ code: "", silent: true, store_history: false, user_expressions: { plan } }).done;
+  return content.user_expressions.plan.data["application/json"];
+}
+
+/** Run a cell as Shift+Enter does, but without scrolling to it. Return whether it succeeded. */
+async function execute({ model, sessionContext }, cell) {
+  const records = recordsOf(cell);
+  try {
+    const reply = await cell.constructor.execute(cell, sessionContext, { deletedCells: model.deletedCells });
+    return reply?.content.status === "ok";
+  } finally {
+    // The grader chooses cells by the record of the last check that passed.
+    if (!recordsOf(cell).length) {
+      for (const { metadata } of records) cell.model.outputs.add({ output_type: "display_data", data: {}, metadata });
+    }
+  }
+}
+
+async function planAndRun(panel, target, onProgress) {
+  const byId = (id) => panel.content.widgets.find(({ model }) => model.id === id);
+  const { cells, problem, culprit } = await planFor(panel, target);
+  if (problem) return { headline: "Nothing was run.", text: problem, cell: byId(culprit) };
+  for (const [index, cell] of cells.map(byId).entries()) {
+    onProgress(index + 1, cells.length);
+    if (await execute(panel, cell)) continue;
+    if (cell === target) return { headline: "This cell failed.", text: "Its error is below." };
+    return { headline: "A cell above failed.", text: "Fix it, and click Continue again.", cell, failed: true };
+  }
+  return undefined;
+}
+
+/** Make a cell live. Resolves to a problem, if there is one, and never rejects. */
+export function resume(panel, cell, onProgress) {
+  const done = Promise.resolve(queues.get(panel.context))
+    .then(() => planAndRun(panel, cell, onProgress))
+    .catch((error) => {
+      console.error(error);
+      return { headline: "Python stopped, or could not choose the cells.", text: BY_HAND };
+    });
+  queues.set(panel.context, done);
+  return done;
+}

@@ -1,0 +1,112 @@
+// Every widget is live, or its cell says that it is a saved view and offers Continue.
+
+import { ContinueBar } from "./continue_bar.js";
+import { WIDGET_VIEW, interceptWidgets } from "./internals.js";
+
+// Plain text comes last, and folded, because it can reveal answers.
+const STILLS = ["image/png", "text/html", "text/plain"];
+const PLAYER = /^(Player\(|Playground )/;
+const ASKS_TO_RUN = /\brun (the|this) cell\b/i;
+
+const outputsOf = ({ outputs }) => Array.from({ length: outputs?.length ?? 0 }, (_, index) => outputs.get(index));
+const isRich = ({ type }) => type === "display_data" || type === "execute_result";
+const isPlayer = ({ data }) => PLAYER.test(data["text/plain"]);
+
+export class SavedViews {
+  #panel;
+  #state;
+  #models = new Map(); // by id; null where a still stands in
+  #bars = new WeakMap();
+  #timer;
+
+  constructor(panel, state) {
+    this.#panel = panel;
+    this.#state = state;
+    interceptWidgets(panel.content.rendermime, (view) => this.#render(view));
+    panel.context.model.contentChanged.connect(this.#update, panel);
+    panel.context.ready.then(this.#update);
+  }
+
+  get #isOurs() {
+    return this.#panel.context.model.sharedModel.cells.some((cell) => cell.getSource().includes("dsviz"));
+  }
+
+  async #render({ renderer, output, manager: promised, showWidget }) {
+    const id = output.data[WIDGET_VIEW].model_id;
+    if (!id || !this.#isOurs) return showWidget();
+    // A model that is there already is found before this timer fires.
+    let still;
+    const timer = setTimeout(() => {
+      if (renderer.isDisposed) return;
+      still = this.#showStill(renderer, output);
+      this.#models.set(id, null);
+      this.#update();
+    });
+    const manager = await promised;
+    // The manager reports "restored" for the kernel's widgets, and again for the file's.
+    while (!manager.has_model(id)) await new Promise((resolve) => manager.restored.connect(resolve, renderer));
+    clearTimeout(timer);
+    const model = await manager.get_model(id);
+    if (renderer.isDisposed) return;
+    still?.dispose();
+    renderer.removeClass("ds-still");
+    this.#models.set(id, model);
+    model.on("comm_live_update", this.#update);
+    this.#state.track(model, () => this.#cellShowing(id));
+    this.#update();
+    return showWidget();
+  }
+
+  #showStill(renderer, output) {
+    const mimeType = STILLS.find((type) => output.data[type]);
+    renderer.addClass("ds-still");
+    if (mimeType === "text/plain" || !mimeType) {
+      renderer.node.innerHTML = "<details><summary>No picture was saved. Show a summary as text</summary><pre></pre></details>";
+      renderer.node.querySelector("pre").textContent = output.data[mimeType] ?? "";
+      return undefined;
+    }
+    const still = this.#panel.content.rendermime.createRenderer(mimeType);
+    renderer.addWidget(still);
+    still.renderModel(output);
+    return still;
+  }
+
+  #cellShowing(id) {
+    const shows = ({ data }) => data[WIDGET_VIEW]?.model_id === id;
+    return [...(this.#panel.model?.cells ?? [])].find((cell) => outputsOf(cell).some(shows));
+  }
+
+  #isSaved(output) {
+    const view = output.data[WIDGET_VIEW];
+    if (view) return this.#models.has(view.model_id) && !this.#models.get(view.model_id)?.comm_live;
+    // The course's notebooks come with stills in place of their widgets.
+    return isPlayer(output) || ASKS_TO_RUN.test(output.data["text/html"]);
+  }
+
+  /** Why a cell offers Continue, if it does. */
+  #reasonOf(cell, above) {
+    const outputs = outputsOf(cell);
+    const saved = outputs.filter((output) => this.#isSaved(output));
+    if (saved.length) return saved.some((output) => output.data[WIDGET_VIEW] && isPlayer(output)) ? "player" : "saved";
+    // After Continue, the next cell may well need one that was skipped.
+    const error = outputs.find(({ type }) => type === "error")?.toJSON();
+    const name = error?.ename === "NameError" && error.evalue.match(/^name '(\w+)'/)?.[1];
+    const isMentioned = (other) => new RegExp(`\\b${name}\\b`).test(other.model.sharedModel.getSource());
+    return name && above.some(isMentioned) ? "undefined" : undefined;
+  }
+
+  #update = () => {
+    if (this.#timer) return;
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      if (this.#panel.isDisposed || !this.#isOurs) return;
+      const cells = this.#panel.content.widgets.filter(({ model }) => model.type === "code");
+      const isTrusted = cells.every(({ model }) => model.trusted || !outputsOf(model).some(isRich));
+      cells.forEach((cell, index) => {
+        const reason = isTrusted && cell.model.trusted && this.#reasonOf(cell.model, cells.slice(0, index));
+        if (reason && !this.#bars.has(cell)) this.#bars.set(cell, new ContinueBar(this.#panel, cell));
+        this.#bars.get(cell)?.show(reason);
+      });
+    }, 50);
+  };
+}

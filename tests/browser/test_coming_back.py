@@ -1,0 +1,323 @@
+"""A reopened widget is a saved view with its picture and progress, and one click makes it live."""
+
+import json
+import time
+import zipfile
+
+import nbformat
+import pytest
+from browser_support import restart_kernel
+from labtools import ROOT
+from nbformat.sign import NotebookNotary
+
+expect = pytest.importorskip("playwright.sync_api").Expect()
+expect.set_options(timeout=90_000)
+
+LAB = "00-your-first-node/00-your-first-node.ipynb"
+STATE = "application/vnd.jupyter.widget-state+json"
+SMALL = {
+    "setup": "from dsviz import Player, quiz, tour\nfrom dsviz.lesson import on_call",
+    "player": "Player(tour.cluster())",
+    "quiz": "quiz('03-failover')",
+}
+
+
+class Tab:
+    """A notebook in JupyterLab, whose cells are named by id."""
+
+    def __init__(self, page, lab, path):
+        self.page, self.file, self.address = page, lab.folder / path, lab.address(path)
+
+    def write(self, notebook, trusted=True):
+        self.file.parent.mkdir(parents=True, exist_ok=True)
+        nbformat.write(notebook, self.file)
+        if trusted:
+            NotebookNotary().sign(self.read())
+
+    def read(self):
+        return nbformat.read(self.file, 4)
+
+    def open(self):
+        self.page.goto(self.address)
+        kernel = "window.jupyterapp?.shell.currentWidget?.sessionContext?.session?.kernel"
+        self.page.wait_for_function(f"{kernel}?.status === 'idle'")
+
+    def js(self, body, arg=None):
+        return self.page.evaluate(
+            f"""async arg => {{
+              const {{ content, context, sessionContext }} = jupyterapp.shell.currentWidget;
+              const index = content.widgets.findIndex(one => one.model.id === arg);
+              const cell = content.widgets[index];
+              {body}
+            }}""",
+            arg,
+        )
+
+    def cell(self, id):
+        self.js("cell.node.dataset.id = arg; await content.scrollToItem(index, 'start')", id)
+        return self.page.locator(f"[data-id='{id}']")
+
+    def run(self, *ids):
+        for id in ids:
+            self.js("content.activeCellIndex = index", id)
+            self.js("await jupyterapp.commands.execute('notebook:run-cell')")
+
+    def edit(self, id, source):
+        self.js(f"cell.model.sharedModel.setSource({json.dumps(source)})", id)
+
+    def resume(self, id):
+        """Click Continue, and return the cell when it is live."""
+        cell = self.cell(id)
+        cell.get_by_role("button", name="Continue", exact=True).click()
+        expect(cell.locator(".ds-saved")).to_have_count(0)
+        return cell
+
+    def wait_for_file(self, text):
+        deadline = time.monotonic() + 30
+        while text not in self.file.read_text(encoding="utf-8", errors="replace"):
+            assert time.monotonic() < deadline, f"{text} was not saved"
+            self.page.wait_for_timeout(200)
+
+    def leave(self, save=True):
+        self.js(f"{'await context.save();' * save} await sessionContext.shutdown()")
+        self.page.goto("about:blank")
+
+
+@pytest.fixture
+def tab(chromium, lab):
+    """Return a function that writes a notebook, or a dict of cells, and opens it."""
+    with chromium.new_context(viewport={"width": 1366, "height": 768}) as context:
+        context.set_default_timeout(90_000)
+
+        def open_tab(notebook, prepare=lambda page: None):
+            if "cells" not in notebook:
+                cells = [nbformat.v4.new_code_cell(text, id=id) for id, text in notebook.items()]
+                kernel = {"kernelspec": {"name": "python3", "display_name": "Python 3"}}
+                notebook = nbformat.v4.new_notebook(cells=cells, metadata=kernel)
+            made = Tab(context.new_page(), lab, f"days/{time.time_ns()}.ipynb")
+            made.page.on("dialog", lambda dialog: dialog.accept())
+            prepare(made.page)
+            made.write(notebook)
+            made.open()
+            return made
+
+        (lab.folder.parent / "dsviz_home/answers.json").unlink(missing_ok=True)
+        yield open_tab
+
+
+def crash(cell, node):
+    cell.locator(f".ds-node[data-node='{node}']").click()
+    cell.locator(".ds-menu").get_by_role("button", name="Crash").click()
+
+
+def grade(lab, points):
+    cell = lab.cell("submit")
+    cell.get_by_role("button", name="Save and grade").click()
+    expect(cell).to_contain_text("Grading")
+    expect(cell).to_contain_text(f": {points} of 10 points")
+
+
+@pytest.mark.timeout(600)
+def test_three_days(tab):
+    lesson = tab(nbformat.read(ROOT / "course/03-failover.ipynb", 4))
+    lesson.run("setup", "idea-code", "e1-fix", "quiz", "e3-watch")
+    lesson.js("await context.save()")
+    for answer in range(4):
+        lesson.cell("quiz").locator(f"[data-key='0-{answer}']").click()
+    lesson.wait_for_file('"right": 1')
+    lesson.leave(save=False)
+    lab = tab(nbformat.read(ROOT / "labs" / LAB, 4))
+    lab.run("submit")
+    grade(lab, 0)
+    for cell in nbformat.read(ROOT / "solutions" / LAB, 4).cells:
+        if cell.metadata.get("nbgrader", {}).get("solution"):
+            lab.edit(cell.id, cell.source)
+    lab.run("set-up", "given", "reply", "check-reply")
+    grade(lab, 10)
+    lab.wait_for_file("10 of 10 points")
+    lab.leave(save=False)
+
+    for one, id in ((lesson, "quiz"), (lab, "submit")):
+        states = set(one.read().metadata.widgets[STATE].state)
+        one.open()
+        one.cell(id).locator(".ds-kit").wait_for()
+        one.leave()
+        assert set(one.read().metadata.widgets[STATE].state) == states
+
+    lesson.open()
+    expect(lesson.cell("quiz").get_by_text("1 of 3 correct")).to_be_visible()
+    cell = lesson.cell("e3-watch")
+    crash(cell, "b")
+    expect(cell).to_contain_text("Click Continue first")
+    top = cell.bounding_box()["y"]
+    cell.get_by_role("button", name="Continue").click()
+    expect(cell.locator(".jp-InputPrompt")).to_have_text("[4]:")
+    expect(cell.locator(".ds-saved")).to_have_count(0)
+    lesson.page.wait_for_timeout(2500)
+    assert cell.bounding_box()["y"] == pytest.approx(top, abs=10)
+    crash(cell, "b")
+    expect(cell).to_contain_text("West is still down")
+    expect(lesson.resume("quiz").locator(".jp-OutputPrompt")).to_have_text("[5]:")
+    lesson.leave()
+
+    lab.open()
+    expect(lab.cell("submit").get_by_text("Graded on")).to_be_visible()
+    expect(lab.resume("check-reply")).to_contain_text("✓")
+    expect(lab.resume("submit")).to_contain_text("10 of 10 points")
+    grade(lab, 10)
+    lab.leave()
+
+
+def saved_by_day_one(tab):
+    notebook = tab(SMALL)
+    notebook.run(*SMALL)
+    notebook.cell("quiz").locator(".ds-kit").wait_for()
+    notebook.leave()
+    return notebook, notebook.read()
+
+
+def test_an_untrusted_notebook_gets_no_button_and_runs_no_script(tab):
+    notebook, saved = saved_by_day_one(tab)
+    for widget in saved.metadata.widgets[STATE].state.values():
+        if "_esm" in widget.state:
+            widget.state["_esm"] += "\nwindow.ran = true;"
+    saved.cells[2].outputs[0].data["text/html"] += "<img src='' onerror='window.ran = true'>"
+    notebook.write(saved, trusted=False)
+    for _ in range(2):
+        notebook.open()
+        expect(notebook.cell("player").locator("img")).to_be_visible()
+        notebook.run("setup")
+        notebook.page.wait_for_timeout(2000)
+        assert notebook.page.locator(".ds-saved").count() == 0
+        assert notebook.page.evaluate("window.ran") is None
+        notebook.leave()
+    assert "window.ran" not in json.dumps(notebook.read().metadata)
+    notebook.write(saved, trusted=True)
+    notebook.open()
+    notebook.cell("player").locator(".ds-player").wait_for()
+    assert notebook.page.evaluate("window.ran")
+
+
+@pytest.mark.parametrize("has_state", [True, False])
+def test_a_notebook_saved_by_0_7_0_shows_pictures_and_no_stale_count(tab, has_state):
+    saved = nbformat.reads(
+        zipfile.Path(ROOT / "tests/released/saved-ab59f6c4.zip", "saved.ipynb").read_bytes(), 4
+    )
+    if not has_state:  # as after its second day
+        saved.metadata.widgets[STATE].state = {}
+    notebook = tab(saved)
+    expect(notebook.cell("player").locator(".ds-player" if has_state else "img")).to_be_visible()
+    notebook.page.wait_for_timeout(3000)  # ipywidgets gives up after two seconds
+    expect(notebook.cell("quiz").locator(".ds-still details").first).to_be_visible()
+    text = notebook.page.locator(".jp-Notebook").inner_text()
+    assert "Error displaying" not in text
+    assert "0 of" not in text
+    crash(notebook.resume("player"), "leader")
+    expect(notebook.cell("player")).to_contain_text("is still down")
+
+
+def test_a_restart_keeps_unsaved_pictures_and_the_incident(tab):
+    notebook = tab(SMALL | {"pager": "on_call()"})
+    notebook.run("setup", "pager")
+    notebook.cell("pager").get_by_role("button", name="Page me").click()
+    code = notebook.cell("pager").locator(".dc-share code").inner_text()
+    notebook.wait_for_file(code)
+    notebook.run("player")
+    crash(notebook.cell("player"), "leader")
+    expect(notebook.cell("player")).to_contain_text("is still down")
+    assert notebook.page.locator(".ds-saved").count() == 0
+    restart_kernel(notebook.page)
+    expect(notebook.cell("player")).to_contain_text("starts afresh")
+    notebook.leave()
+    notebook.open()
+    expect(notebook.cell("player")).to_contain_text("is still down")
+    notebook.js("await sessionContext.shutdown()")  # Continue then has to start a kernel
+    expect(notebook.resume("pager")).to_contain_text(code)
+    notebook.cell("pager").get_by_role("button", name="All pages").click()
+    expect(notebook.cell("pager")).to_contain_text("You have solved")
+    assert notebook.js("return cell.model.getMetadata('dsviz_bookmark')", "pager") is None
+
+
+def test_a_name_error_offers_the_button_and_a_failing_prerequisite_is_shown(tab):
+    long = {f"filler{n}": "#\n" * 20 for n in range(4)}
+    notebook = tab({"a": "import dsviz\nx = 1 / 0", **long, "b": "x + 1", "typo": "y"})
+    notebook.run("typo", "b")
+    notebook.cell("b").get_by_role("button", name="Continue").click()
+    expect(notebook.page.get_by_text("division by zero")).to_be_in_viewport()
+    notebook.edit("a", "import dsviz\nx = 41")
+    expect(notebook.resume("b")).to_contain_text("42")
+    assert notebook.page.locator(".ds-saved").count() == 0
+
+
+def test_a_check_that_fails_now_keeps_its_record_and_a_grade_can_be_stopped(tab):
+    lab = tab(nbformat.read(ROOT / "solutions" / LAB, 4))
+    lab.run("set-up", "given", "reply", "check-reply", "submit")
+    records = "return cell.model.outputs.toJSON().flatMap(one => one.metadata?.dsviz ?? [])"
+    (record,) = lab.js(records, "check-reply")
+    cell = lab.cell("submit")
+    for stop in ("interrupt", "restart"):
+        cell.get_by_role("button", name="Save and grade").click()
+        expect(cell).to_contain_text("checks are done")
+        lab.js(f"await sessionContext.session.kernel.{stop}()")
+        expect(cell).to_contain_text("Grading was stopped", timeout=4000)
+    expect(lab.resume("submit").get_by_role("button", name="Save and grade")).to_be_enabled()
+    lab.edit("reply", "class BasicServer(ServerBase):\n    def on_add(self, msg): pass")
+    expect(lab.resume("check-reply")).to_contain_text("✗")
+    assert lab.js(records, "check-reply") == [record]
+
+
+FREEZE = """
+const create = URL.createObjectURL;
+URL.createObjectURL = blob => {
+  if (blob.type !== "text/javascript") return create(blob);
+  for (const end = Date.now() + 2500; Date.now() < end; );
+  // Without this, the module can still win the race against the overdue timer.
+  const pause = "await new Promise(done => AbortSignal.timeout(500).onabort = done);";
+  return create(new Blob([pause, blob], { type: blob.type }));
+};"""
+COUNT_REQUESTS = """
+window.requests = 0;
+sessionContext.session.kernel.anyMessage.connect((_, { msg }) => {
+  window.requests += msg.content.data?.method === "request_state";
+});"""
+
+
+@pytest.mark.parametrize("is_frozen", [True, False])
+def test_a_widget_that_loads_slowly_still_hears_python(tab, is_frozen):
+    early = "q = quiz('03-failover')\nq.choose(0, q.items[0].right)\nq"
+    notebook = tab(SMALL | {"quiz": early})
+    notebook.js(FREEZE * is_frozen + COUNT_REQUESTS)
+    notebook.run(*SMALL)
+    expect(notebook.cell("quiz")).to_contain_text("1 of")
+    crash(notebook.cell("player"), "leader")
+    expect(notebook.cell("player")).to_contain_text("is still down")
+    assert bool(notebook.page.evaluate("window.requests")) == is_frozen
+
+
+def test_without_the_extension_the_advice_works_literally(tab):
+    notebook = tab(SMALL, lambda page: page.route("**/extensions/dsviz/**", lambda to: to.abort()))
+    notebook.run(*SMALL)
+    cell = notebook.cell("quiz")
+    expect(cell.locator(".dk-tally")).to_be_visible()
+    restart_kernel(notebook.page)
+    cell.get_by_text("Run › Run All Above Selected Cell, and then press Shift+Enter").click()
+    expect(cell.locator(".dk-tally")).to_be_hidden()
+    notebook.page.get_by_role("menuitem", name="Run", exact=True).click()
+    notebook.page.locator(".lm-Menu").get_by_text("Run All Above Selected Cell").click()
+    notebook.page.keyboard.press("Shift+Enter")
+    expect(cell.locator(".dk-tally")).to_be_visible()
+
+
+def test_links_in_notebook_7(chromium, lab):
+    for path in ("course/00-start-here.ipynb", "course/03-failover.ipynb", f"labs/{LAB}"):
+        Tab(None, lab, f"seven/{path}").write(nbformat.read(ROOT / path, 4))
+    with chromium.new_context() as context:
+        page = context.new_page()
+        page.goto(f"{lab.url}/notebooks/seven/course/00-start-here.ipynb?token=tests")
+        cell = page.locator(".jp-CodeCell", has_text="see the next step").last
+        cell.get_by_role("button", name="Continue").click()
+        for part in (".ds-kit", ".jp-RenderedMarkdown"):
+            with context.expect_page() as opened:
+                page.locator(f"{part} a[href*='00-your-first-node.ipynb']").first.click()
+            opened.value.wait_for_url(f"**/notebooks/seven/labs/{LAB}*")
+            opened.value.close()
