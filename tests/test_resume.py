@@ -119,3 +119,7 @@ def test_a_draft_in_the_kernel_is_not_checked_by_accident():
     assert work.plan().cells == OWN
     refused = work.plan(ran=["set-up", "given", "reply", "added"])
     assert (refused.cells, refused.culprit) == ([], "reply")
+
+
+def test_an_answer_brings_what_its_check_needs_but_not_the_check():
+    assert Work().plan("deduplicate").cells == [*OWN[:3], "send", "retry", "deduplicate"]

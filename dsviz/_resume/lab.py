@@ -29,7 +29,12 @@ def cells_in_lab(
 
     submission = choice_among(cell.data for cell in cells)
     choice = _Choice(submission, cells)
-    chosen = kernel.still_to_run(choice.needed_by(target), target, cells)
+    needed = choice.needed_by(target)
+    for check in cells[target.place + 1 : target.place + 2]:
+        if "check" in check.uses and target.assigns & check.uses:  # the learner will run it next
+            more = (cell for cell in choice.needed_by(check) if cell.place < target.place)
+            needed = list(dict.fromkeys([*needed, *more]))
+    chosen = kernel.still_to_run(needed, target, cells)
     for cell in chosen:
         if cell.place > target.place:
             advice = f"Your grade uses {cell}, further down. Run it, and click Continue again."

@@ -17,10 +17,14 @@ export class Asking {
       this.send(message, () => this.answered());
     } catch {
       this.answered();
-      // The extension cancels this event if the cell has its Continue button.
-      if (!this.root.dispatchEvent(new Event("dsviz:offline", { bubbles: true, cancelable: true }))) return;
+      if (this.pointToContinue()) return;
       this.tell("That did not work because the Python kernel has stopped or was restarted. Select this cell, choose Run › Run All Above Selected Cell, and then press Shift+Enter.");
     }
+  }
+
+  /** In a saved view, have the extension point to its Continue button. Returns whether it did. */
+  pointToContinue() {
+    return !this.root.dispatchEvent(new Event("dsviz:offline", { bubbles: true, cancelable: true }));
   }
 
   /** Python is there: a new state has come, or word that the kernel has dealt with a message. */

@@ -149,12 +149,12 @@ def test_three_days(tab):
     cell = lesson.cell("e3-watch")
     crash(cell, "b")
     expect(cell).to_contain_text("Click Continue first")
-    top = cell.bounding_box()["y"]
+    top = cell.locator(".ds-player").bounding_box()["y"]
     cell.get_by_role("button", name="Continue").click()
     expect(cell.locator(".jp-InputPrompt")).to_have_text("[4]:")
     expect(cell.locator(".ds-saved")).to_have_count(0)
     lesson.page.wait_for_timeout(2500)
-    assert cell.bounding_box()["y"] == pytest.approx(top, abs=10)
+    assert cell.locator(".ds-player").bounding_box()["y"] == pytest.approx(top, abs=10)
     crash(cell, "b")
     expect(cell).to_contain_text("West is still down")
     expect(lesson.resume("quiz").locator(".jp-OutputPrompt")).to_have_text("[5]:")
@@ -236,6 +236,20 @@ def test_a_restart_keeps_unsaved_pictures_and_the_incident(tab):
     notebook.cell("pager").get_by_role("button", name="All pages").click()
     expect(notebook.cell("pager")).to_contain_text("You have solved")
     assert notebook.js("return cell.model.getMetadata('dsviz_bookmark')", "pager") is None
+
+
+def test_what_was_typed_into_a_saved_view_survives(tab):
+    notebook = tab({"form": "from dsviz.lesson import run_book\nrun_book('A-message-log/G1')"})
+    notebook.run("form")
+    field = notebook.cell("form").locator(".ds-kit input").first
+    field.wait_for()
+    restart_kernel(notebook.page)
+    expect(notebook.cell("form")).to_contain_text("Saved view")
+    field.fill("a slow disk")
+    notebook.resume("form")
+    expect(field).to_have_value("a slow disk")
+    field.press("Enter")
+    notebook.wait_for_file("a slow disk")
 
 
 def test_a_name_error_offers_the_button_and_a_failing_prerequisite_is_shown(tab):

@@ -3,6 +3,7 @@
 import { resume } from "./resume.js";
 
 const REASONS = {
+  new: ["Not run yet.", "Continue makes this live, by running this cell and the cells that it needs."],
   saved: ["Saved view.", "Continue makes it live, by running this cell and the cells that it needs."],
   player: ["Saved view.", "Continue runs this cell and the cells that it needs. The player starts afresh, without your faults or settings."],
   undefined: ["A cell above may not have run yet.", "Continue runs the cells that this one needs, and then this one."],
@@ -11,17 +12,18 @@ const SETTLE_MS = 2000; // widgets take their height some time after their cell 
 
 const element = (tag, properties) => Object.assign(document.createElement(tag), properties);
 
-/** Keep a cell where it is on the screen until `work` is done, or the learner scrolls away. */
-function holdInPlace(cell, work) {
+/** Keep an output where it is on the screen until `work` is done, or the learner scrolls away. */
+function holdInPlace(cell, bar, work) {
   const scroller = cell.node.closest(".jp-WindowedPanel-outer");
   const area = cell.outputArea.node;
   const hold = new AbortController();
-  const { top } = area.getBoundingClientRect();
+  const position = () => area.getBoundingClientRect().top + bar.offsetHeight;
+  const top = position();
   area.style.minHeight = `${area.offsetHeight}px`;
   for (const type of ["wheel", "pointerdown", "keydown"]) addEventListener(type, () => hold.abort(), { capture: true, signal: hold.signal });
   const correct = () => {
     if (hold.signal.aborted) return;
-    const drift = area.offsetParent ? area.getBoundingClientRect().top - top : 0;
+    const drift = area.offsetParent ? position() - top : 0;
     if (Math.abs(drift) >= 1) scroller?.scrollBy(0, drift);
     requestAnimationFrame(correct);
   };
@@ -34,20 +36,39 @@ function holdInPlace(cell, work) {
   });
 }
 
+/** Return a function that puts what the learner has typed or chosen into the next widget. */
+function rememberFields(area) {
+  const isAnswer = ({ type, checked, value }) => (type === "radio" ? checked : ["text", "number", "textarea"].includes(type) && value);
+  const fields = [...area.querySelectorAll(".ds-kit [data-key][data-edited]")].filter(isAnswer);
+  return function refill(tries = 100) {
+    if (!fields.length || !tries) return;
+    if (!area.querySelector(".ds-kit")) return void setTimeout(refill, 100, tries - 1);
+    for (const { dataset, value, checked } of fields) {
+      const field = area.querySelector(`[data-key="${CSS.escape(dataset.key)}"]`);
+      if (!field) continue;
+      Object.assign(field, { value, checked });
+      for (const type of ["input", "change"]) field.dispatchEvent(new Event(type));
+    }
+  };
+}
+
 export class ContinueBar {
+  #app;
   #panel;
   #cell;
   #reason;
   #isRunning = false;
-  #node = element("div", { className: "ds-saved" });
+  #node = element("div", { className: "ds-saved", tabIndex: -1 });
   #text = element("span", { role: "status" });
   #button = element("button", { type: "button", textContent: "Continue", onclick: () => this.#run() });
 
-  constructor(panel, cell) {
+  constructor(app, panel, cell) {
+    this.#app = app;
     this.#panel = panel;
     this.#cell = cell;
     this.#node.dataset.lmSuppressShortcuts = "true"; // or Enter would edit the cell
     this.#node.append(this.#button, this.#text);
+    cell.outputArea.node.addEventListener("input", ({ target }) => (target.dataset.edited = ""));
     cell.outputArea.node.addEventListener("dsviz:offline", (event) => {
       if (!this.#reason) return;
       event.preventDefault();
@@ -77,15 +98,17 @@ export class ContinueBar {
   async #run() {
     if (this.#isRunning) return;
     this.#isRunning = this.#button.disabled = true;
-    this.#cell.node.focus({ preventScroll: true });
+    this.#node.focus({ preventScroll: true }); // so that Shift+Enter cannot overtake the cells
+    const refill = rememberFields(this.#cell.outputArea.node);
     this.#say("Waiting for Python…", "");
-    const work = resume(this.#panel, this.#cell, (number, total) => this.#say(`Running cell ${number} of ${total}…`, ""));
-    holdInPlace(this.#cell, work);
+    const work = resume(this.#app, this.#panel, this.#cell, (number, total) => this.#say(`Running cell ${number} of ${total}…`, ""));
+    holdInPlace(this.#cell, this.#node, work);
     const problem = await work;
     this.#isRunning = this.#button.disabled = false;
     if (this.#cell.isDisposed) return;
+    if (document.activeElement === this.#node) this.#cell.node.focus({ preventScroll: true });
     this.#draw();
-    if (!problem) return;
+    if (!problem) return refill();
     this.#say(problem.headline, problem.text, true);
     if (!problem.cell) return;
     const onclick = () => this.#goTo(problem.cell);

@@ -37,12 +37,13 @@ async function showPath({ commands, shell }) {
   commands.execute("notebook:run-cell");
 }
 
-function watchNotebooks({ commands, docRegistry, shell }) {
+function watchNotebooks(app) {
+  const { commands, docRegistry, shell } = app;
   const states = new WeakMap(); // by context, which the views of one file share
   docRegistry.addWidgetExtension("Notebook", {
     createNew(panel, context) {
       if (!states.has(context)) states.set(context, new SavedState(context, commands));
-      new SavedViews(panel, states.get(context));
+      new SavedViews(app, panel, states.get(context));
     },
   });
   addEventListener("dsviz:save", ({ target, detail }) => {

@@ -24,9 +24,16 @@ async function planFor({ model, sessionContext }, cell) {
 }
 
 /** Run a cell as Shift+Enter does, but without scrolling to it. Return whether it succeeded. */
-async function execute({ model, sessionContext }, cell) {
+async function execute({ commands, shell }, panel, cell) {
+  const { content, model, sessionContext } = panel;
   const records = recordsOf(cell);
+  const hasFailed = cell.model.outputs.toJSON().some(({ output_type }) => output_type === "error");
   try {
+    // Only the command clears a cell's warning sign in the table of contents.
+    if (hasFailed && shell.currentWidget === panel && content.activeCell === cell) {
+      content.deselectAll();
+      return await commands.execute("notebook:run-cell");
+    }
     const reply = await cell.constructor.execute(cell, sessionContext, { deletedCells: model.deletedCells });
     return reply?.content.status === "ok";
   } finally {
@@ -37,13 +44,13 @@ async function execute({ model, sessionContext }, cell) {
   }
 }
 
-async function planAndRun(panel, target, onProgress) {
+async function planAndRun(app, panel, target, onProgress) {
   const byId = (id) => panel.content.widgets.find(({ model }) => model.id === id);
   const { cells, problem, culprit } = await planFor(panel, target);
   if (problem) return { headline: "Nothing was run.", text: problem, cell: byId(culprit) };
   for (const [index, cell] of cells.map(byId).entries()) {
     onProgress(index + 1, cells.length);
-    if (await execute(panel, cell)) continue;
+    if (await execute(app, panel, cell)) continue;
     if (cell === target) return { headline: "This cell failed.", text: "Its error is below." };
     return { headline: "A cell above failed.", text: "Fix it, and click Continue again.", cell, failed: true };
   }
@@ -51,9 +58,9 @@ async function planAndRun(panel, target, onProgress) {
 }
 
 /** Make a cell live. Resolves to a problem, if there is one, and never rejects. */
-export function resume(panel, cell, onProgress) {
+export function resume(app, panel, cell, onProgress) {
   const done = Promise.resolve(queues.get(panel.context))
-    .then(() => planAndRun(panel, cell, onProgress))
+    .then(() => planAndRun(app, panel, cell, onProgress))
     .catch((error) => {
       console.error(error);
       return { headline: "Python stopped, or could not choose the cells.", text: BY_HAND };

@@ -13,13 +13,15 @@ const isRich = ({ type }) => type === "display_data" || type === "execute_result
 const isPlayer = ({ data }) => PLAYER.test(data["text/plain"]);
 
 export class SavedViews {
+  #app;
   #panel;
   #state;
   #models = new Map(); // by id; null where a still stands in
   #bars = new WeakMap();
   #timer;
 
-  constructor(panel, state) {
+  constructor(app, panel, state) {
+    this.#app = app;
     this.#panel = panel;
     this.#state = state;
     interceptWidgets(panel.content.rendermime, (view) => this.#render(view));
@@ -87,7 +89,8 @@ export class SavedViews {
   #reasonOf(cell, above) {
     const outputs = outputsOf(cell);
     const saved = outputs.filter((output) => this.#isSaved(output));
-    if (saved.length) return saved.some((output) => output.data[WIDGET_VIEW] && isPlayer(output)) ? "player" : "saved";
+    if (saved.some(({ data }) => data[WIDGET_VIEW])) return saved.some(isPlayer) ? "player" : "saved";
+    if (saved.length) return "new";
     // After Continue, the next cell may well need one that was skipped.
     const error = outputs.find(({ type }) => type === "error")?.toJSON();
     const name = error?.ename === "NameError" && error.evalue.match(/^name '(\w+)'/)?.[1];
@@ -104,7 +107,7 @@ export class SavedViews {
       const isTrusted = cells.every(({ model }) => model.trusted || !outputsOf(model).some(isRich));
       cells.forEach((cell, index) => {
         const reason = isTrusted && cell.model.trusted && this.#reasonOf(cell.model, cells.slice(0, index));
-        if (reason && !this.#bars.has(cell)) this.#bars.set(cell, new ContinueBar(this.#panel, cell));
+        if (reason && !this.#bars.has(cell)) this.#bars.set(cell, new ContinueBar(this.#app, this.#panel, cell));
         this.#bars.get(cell)?.show(reason);
       });
     }, 50);

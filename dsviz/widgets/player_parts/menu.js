@@ -66,6 +66,7 @@ export class Menu {
 
   /** One row: a button, and the numbers its fault asks for. `target` adds what is hit. */
   item(entry, target) {
+    this.player.asking.pointToContinue();
     const inputs = entry.fields.map((field) => [field, this.numberField(field)]);
     const apply = () => {
       const empty = inputs.map(([, label]) => label.querySelector("input")).find((input) => input.validity.valueMissing);
@@ -126,6 +127,7 @@ export class Menu {
   /** The way to the same menus for those who do not know that nodes can be clicked. */
   forFault(opener) {
     const { player } = this;
+    player.asking.pointToContinue();
     const choice = (text, onclick) => h("button", { type: "button", class: "ds-btn", onclick }, text);
     const nodes = this.inOrder().map((node) => choice(player.run.titles[node], () => player.openNodeMenu(node, opener)));
     const partition = h("button", { type: "button", onclick: () => player.openGroupMenu([], { above: opener }, opener) }, icon("wall"), "Partition the network …");
