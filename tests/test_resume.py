@@ -123,3 +123,8 @@ def test_a_draft_in_the_kernel_is_not_checked_by_accident():
 
 def test_an_answer_brings_what_its_check_needs_but_not_the_check():
     assert Work().plan("deduplicate").cells == [*OWN[:3], "send", "retry", "deduplicate"]
+
+
+def test_given_code_does_not_need_the_later_step_that_it_mentions():
+    path = ROOT / "labs/16-consumer-groups/16-consumer-groups.ipynb"
+    assert plan(json.loads(path.read_bytes()), "check-process").cells[-1:] == ["check-process"]

@@ -93,6 +93,8 @@ class _Choice:
             user = waiting.pop()
             patched = user.assigns & self._makers.keys() if user is not target else set()
             found = {cell for name in user.uses | patched for cell in self._sources_of(name, user)}
+            if user.id == "given":  # it may mention the class of a later step
+                found = {cell for cell in found if cell.place < target.place}
             waiting += found - needed
             needed |= found
         ordered: list[CodeCell] = []
