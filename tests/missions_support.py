@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from lesson_code_support import playground_of
 
-from dsviz.sim.faults import Fault
+from dsviz.sim.faults import Fault, fault_from_dict
 from dsviz.widgets.controls import Playground
 from dsviz.widgets.kit.missions import Missions
 
@@ -20,17 +20,59 @@ TRIES = count()  # what was achieved is kept under a name: each try has its own
 Way = tuple[dict[str, Any], Sequence[Fault]]  # settings that differ from the first ones, and faults
 
 
-class MissionTests:
-    """Inherit, and say of each mission how it is achieved (`ways`) and what is half of it.
+def way_of(mission):
+    """Return the settings and the faults of a mission's stored solution."""
+    faults = mission.solution.get("faults", ())
+    return dict(mission.solution.get("settings", {})), [*map(fault_from_dict, faults)]
 
-    `given` is the `lesson`'s ``playground`` module. Unless `apart` is False, the way to one mission
-    achieves no other.
+
+def enter(play, solution):
+    """Send a solution as clicks do, and fail if the controls and menus do not offer it."""
+    assert solution.keys() <= {"settings", "faults"}
+    settings, player = solution.get("settings", {}), play.player
+    play.settings._on_message(None, {"do": "set", **settings})
+    assert "problem" not in play.settings._view
+    assert settings.items() <= play.values.items()
+    for fault in solution.get("faults", ()):
+        assert_offered(player, fault)
+        player._on_message(None, {"do": "inject", "fault": fault})
+        assert not player._problem
+
+
+def assert_offered(player, fault):
+    menus, trace = player._view["menus"], player.trace
+    ((menu, entry),) = ((m, e) for m in menus for e in menus[m] if e["fault"] == fault["fault"])
+    assert 0 <= fault["at"] <= trace.duration
+    for field in entry["fields"]:
+        assert field["name"] in fault or not field["required"]
+    target = fault.keys() - {"fault", "at", *(field["name"] for field in entry["fields"])}
+    if menu == "node":
+        assert target == {"node"} or (target == {"targets"} and len(fault["targets"]) == 1)
+        changes = (
+            e for kind in ("crash", "start") for e in trace.select(kind, node=fault.get("node"))
+        )
+        last = max((e for e in changes if e.time <= fault["at"]), key=lambda e: e.seq, default=None)
+        assert entry["when"] in ("", "down" if last and last.what == "crash" else "up")
+    elif target != {"a"}:
+        assert target in ({"src", "dst"}, {"a", "b"})
+        ends = {fault["src"], fault["dst"]} if menu == "link" else {*fault["a"], *fault["b"]}
+        names = list(trace.nodes)
+        assert ends in [{names[a], names[b]} for a, b in player._on_show[-1].columns["edges"]]
+
+
+class MissionTests:
+    """Inherit, and say of each mission what is half of it (`half_ways`).
+
+    `given` is the `lesson`'s ``playground`` module. Unless `apart` is False, the solution of one
+    mission achieves no other. `wins` and `misses` are further runs, each after its mission's number
+    from 1, that must and must not meet it.
     """
 
     lesson: str
     given: ModuleType
-    ways: Sequence[Way]
     half_ways: Sequence[Way]
+    wins: Sequence[tuple[int, dict[str, Any], Sequence[Fault]]] = ()
+    misses: Sequence[tuple[int, dict[str, Any], Sequence[Fault]]] = ()
     apart = True
 
     @pytest.fixture(autouse=True)
@@ -60,8 +102,7 @@ class MissionTests:
         assert self.achieved({}, []) == []
 
     def test_each_mission_can_be_achieved(self):
-        found = [self.achieved(*way) for way in self.ways]
-        assert len(found) == len(self.given.MISSIONS)
+        found = [self.achieved(*way_of(one)) for one in self.given.MISSIONS]
         if self.apart:
             assert found == [[number] for number in range(len(found))]
         assert all(number in achieved for number, achieved in enumerate(found)), found
@@ -70,3 +111,12 @@ class MissionTests:
         found = [self.achieved(*way) for way in self.half_ways]
         assert len(found) == len(self.given.MISSIONS)
         assert not any(number in achieved for number, achieved in enumerate(found)), found
+
+    def test_a_mission_is_met_exactly_when_its_text_is(self):
+        for expected, cases in ((True, self.wins), (False, self.misses)):
+            for number, settings, faults in cases:
+                play, missions = self.start(settings)
+                for fault in faults:
+                    play.player.inject(fault)
+                met = self.given.MISSIONS[number - 1].done(missions._seen())
+                assert bool(met) == expected, (number, settings, faults)

@@ -101,7 +101,7 @@ class Subject:
         )
         node = random.choice([one for one in names if one in (nodes or names)])
         stored = {"fault": name, "at": at}
-        for field in entry["fields"]:
+        for field in (one for one in entry["fields"] if one["default"] is not None):
             scale = 1 if field["name"] in ("p", "factor") else random.choice((0.25, 1, 1))
             stored[field["name"]] = field["default"] * scale
         if where == "link":

@@ -32,8 +32,11 @@ class Look:
 @dataclass(frozen=True)
 class Mission:
     """`text` says what to bring about. `done` tells whether a look shows it; without one the
-    learner ticks it off. `hint` is shown on request."""
+    learner ticks it off. `hint` is shown on request, and `explanation` after a win. In a
+    playground, a `solution` can be shown: its ``settings``, and its ``faults`` as dictionaries."""
 
     text: str
     done: Callable[[Look], bool] | None = None
     hint: str = ""
+    explanation: str = ""
+    solution: Mapping[str, Any] | None = field(default=None, hash=False)

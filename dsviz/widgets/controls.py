@@ -59,6 +59,7 @@ class Playground(TextFallback, widgets.VBox):
         """Return the numbers of these settings, and have their run ready."""
         scenario, rows = _called(self._build, values), list(_called(self._numbers, values))
         self._scenario: Scenario = scenario
+        self._applied = values  # unlike the controls, never a combination that has no run
         return rows
 
     def _show(self) -> None:

@@ -24,6 +24,7 @@ def menus(
     # timeouts long, so about a third of it is enough, and leaves time to watch the recovery.
     outage = _field("duration", _outage or round_to_nice(duration / 3), "ms", "for")
     lasts = outage | {"required": False}
+    endless = lasts | {"default": None}
     stalls = _field("duration", round_to_nice(duration / 8), "ms", "for")
     return {
         "node": [
@@ -43,8 +44,10 @@ def menus(
         ],
         "link": [
             _entry("Cut", "Cut", lasts),
-            _entry("Loss", "Drop", _field("p", 0.3, "of messages", "", high=1.0, step=0.05)),
-            _entry("Delay", "Delay", _field("ms", round_to_nice(latency * 4), "ms", "by")),
+            _entry(
+                "Loss", "Drop", _field("p", 0.3, "of messages", "", high=1.0, step=0.05), endless
+            ),
+            _entry("Delay", "Delay", _field("ms", round_to_nice(latency * 4), "ms", "by"), endless),
             _entry(
                 "Duplicate", "Duplicate", _field("p", 0.3, "of messages", "", high=1.0, step=0.05)
             ),

@@ -56,6 +56,8 @@ class Player(Screen):
     scenario, and for a link of another one.
     """
 
+    _on_solution: Callable[[Any], None] | None = None  # set by the list of its missions
+
     def __init__(
         self,
         scenario: Scenario,
@@ -455,6 +457,8 @@ class Player(Screen):
             "try restarts": self._try_restarts,
             "why": lambda: self.why(content.get("operation"), content.get("future")),
         }
+        if self._on_solution:
+            verbs["solution"] = lambda: self._on_solution(content.get("number"))
         verb = content.get("do") if isinstance(content, dict) else None
         if not isinstance(verb, str) or verb not in verbs:
             raise DsvizError(f"the player cannot do {verb!r}; it can do {', '.join(verbs)}")

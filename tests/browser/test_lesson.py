@@ -83,7 +83,7 @@ def test_the_playground_follows_its_controls_and_a_mission_ticks_itself_off(less
     page.locator(".dk-missions li[data-done='true']").first.wait_for(timeout=15_000)
     assert page.get_by_text("1 of 5 done").is_visible()
     page.locator(".dk-live").first.filter(has_text="Mission 2 done").wait_for(state="attached")
-    assert "✓ Done: " in player.root.get_by_role("group", name="Tasks").inner_text()
+    assert "✓ Mission 2 done." in player.root.get_by_role("group", name="Tasks").inner_text()
 
 
 def test_settings_are_typed_and_what_cannot_be_is_explained(lesson: Any) -> None:

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
 from dsviz.check.mission import Look, Mission
 from dsviz.concepts.failover import demos
 from dsviz.content._wording import playground_text
-from dsviz.sim.faults import Crash, Cut, Loss, Partition, Pause
+from dsviz.sim.faults import Crash, Fault, Partition, Pause
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 
@@ -63,20 +63,25 @@ def _leaders(seen: Look) -> str:
 
 
 def _split_brain(seen: Look) -> bool:
-    return seen.status("one leader acks") == "violated"
-
-
-def _lease_holds(seen: Look) -> bool:
-    return seen.settings["database"] != "no lease" and seen.status("one leader acks") == "ok"
+    return seen.settings["database"] == "no lease" and seen.status("one leader acks") == "violated"
 
 
 def _lost_with_a_lease(seen: Look) -> bool:
-    return _lease_holds(seen) and seen.status("acked writes survive") == "violated"
+    return (
+        seen.settings["database"] != "no lease"
+        and seen.status("acked writes survive") == "violated"
+    )
+
+
+def _only_hits_the_monitor(fault: Fault, nodes: Iterable[str]) -> bool:
+    if isinstance(fault, Partition):
+        return {"monitor"} in (set(fault.a), set(fault.b) or set(nodes) - set(fault.a))
+    return "monitor" in fault.nodes
 
 
 def _false_alarm(seen: Look) -> bool:
-    healthy = all(isinstance(one, Cut | Loss) and one.dst == "monitor" for one in seen.faults)
-    return healthy and _lease_holds(seen) and "b" in _leaders(seen)
+    healthy = all(_only_hits_the_monitor(one, seen.trace.nodes) for one in seen.faults)
+    return healthy and seen.settings["database"] != "no lease" and "b" in _leaders(seen)
 
 
 def _outlasts_a_pause(seen: Look) -> bool:
@@ -85,8 +90,7 @@ def _outlasts_a_pause(seen: Look) -> bool:
 
 
 def _fails_back(seen: Look) -> bool:
-    kept = seen.status("acked writes survive") == seen.status("one leader acks") == "ok"
-    return kept and bool(seen.faults) and "ba" in _leaders(seen)
+    return seen.status("acked writes survive") == "ok" and "ba" in _leaders(seen)
 
 
 MISSIONS = (

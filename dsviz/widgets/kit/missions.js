@@ -14,7 +14,7 @@ function view(kit) {
     ),
     h("ol", {}, ...items.map((item, number) => mission(kit, item, number))),
   );
-  if (fresh !== null) kit.announce(`Mission ${fresh + 1} done: ${items[fresh].text}`);
+  if (fresh !== null) kit.announce(`Mission ${fresh + 1} done: ${items[fresh].explanation || items[fresh].text}`);
 }
 
 function mission(kit, item, number) {
@@ -38,7 +38,21 @@ function mission(kit, item, number) {
     { "data-done": String(item.done) },
     tick,
     h("span", { className: "dk-grow", text: item.text }),
-    !item.hinted && button("Hint", () => kit.send("hint", { number }), { "aria-label": `Hint for mission ${number + 1}`, "data-key": `hint-${number}` }),
+    help(kit, item, number),
     item.hint && h("p", { className: "dk-hint" }, h("b", { text: "Hint. " }), item.hint),
+    kit.local[number] && item.explanation && h("p", { className: "dk-hint", text: item.explanation }),
   );
+}
+
+// The buttons share a key, so that the focus moves on from one to the next.
+function help(kit, item, number) {
+  const offer = (text, onclick, more) => button(text, onclick, { "aria-label": `${text} for mission ${number + 1}`, "data-key": `hint-${number}`, ...more });
+  const toggle = () => {
+    kit.local[number] = !kit.local[number];
+    kit.draw();
+  };
+  if (kit.state.solving === number) return offer("Back to my run", () => kit.send("_solve", { number: null }));
+  if (item.explanation) return offer("Why it works", toggle, { "aria-expanded": String(Boolean(kit.local[number])) });
+  if (!item.hinted) return offer("Hint", () => kit.send("hint", { number }));
+  return item.solvable && offer("Show a solution", () => kit.send("_solve", { number }));
 }

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from html import escape
 from typing import Any
 
 from dsviz.answers import answer, keep
 from dsviz.check.mission import Look, Mission
 from dsviz.errors import DsvizError
+from dsviz.widgets import _solutions
+from dsviz.widgets.controls import Playground
 from dsviz.widgets.kit.base import Kit, script
 
 
@@ -16,7 +18,7 @@ class Missions(Kit):
     """A list that watches a player or a playground; what was achieved is kept."""
 
     _esm = script("missions")
-    verbs = ("tick", "hint")
+    verbs = ("tick", "hint", "_solve")
 
     def __init__(self, lesson: str, missions: Sequence[Mission], of: Any = None) -> None:
         if not missions:
@@ -27,9 +29,13 @@ class Missions(Kit):
         self._achieved: set[int] = set()
         self._errors: dict[int, str] = {}  # what predicates raised for the run shown now
         self.fresh: int | None = None  # the one achieved last, to be announced
+        self._solving: int | None = None  # whose solution is shown
+        self._go_back: Callable[[], None] | None = None
+        self._steps: dict[int, str] = {}  # of the solutions that were asked for
         super().__init__()
         self._tell_player()
         if self.player is not None:
+            self.player._on_solution = self._solve
             # Not while the checks have not spoken: looking would make the picture wait for them.
             self.player.observe(lambda it: it.new.get("pending") or self.look(), "_view")
 
@@ -40,10 +46,42 @@ class Missions(Kit):
     def _tell_player(self) -> None:
         """Show the missions where they are worked on too: this list may be out of sight there."""
         if self.player is not None:
-            pairs = enumerate(zip(self.missions, self.done, strict=True))
-            self.player.set_tasks(
-                [{"text": self._text(n), "hint": one.hint, "done": on} for n, (one, on) in pairs]
-            )
+            items = [self._item(number, done) for number, done in enumerate(self.done)]
+            fresh = sorted(self._achieved)
+            self.player._tasks = {"items": items, "fresh": fresh, "solving": self._solving}
+
+    def _item(self, number: int, done: bool) -> dict[str, Any]:
+        mission = self.missions[number]
+        return {
+            "text": self._text(number),
+            "done": done,
+            "hint": mission.hint,
+            "hinted": not mission.hint or number in self.hinted,
+            "solvable": self._is_solvable(mission),
+            "steps": self._steps.get(number, ""),
+            "explanation": mission.explanation if done or number == self._solving else "",
+        }
+
+    def _is_solvable(self, mission: Mission) -> bool:
+        return bool(mission.solution) and isinstance(self.of, Playground)
+
+    def _solve(self, number: int | None) -> None:
+        """Show the solution of a mission, or with None go back to the learner's own run."""
+        if number is None:
+            if self._go_back:
+                self._go_back()
+            self._solving = self._go_back = None
+        elif number in range(len(self.missions)) and self._is_solvable(self.missions[number]):
+            self._solving, self._go_back = number, self._go_back or _solutions.remember(self.of)
+            try:
+                _solutions.show(self.of, self.missions[number].solution)
+                self._steps[number] = _solutions.describe(self.of, self.missions[number].solution)
+            except BaseException:  # also when the learner interrupts it
+                self._solve(None)
+                raise
+        else:
+            raise DsvizError("that mission has no solution to show")
+        self.refresh()
 
     @property
     def done(self) -> list[bool]:
@@ -60,6 +98,8 @@ class Missions(Kit):
 
     def look(self) -> None:
         """Tick off what the run shown now achieves. A predicate that raises shows its error."""
+        if self._solving is not None:
+            return
         seen = self._seen()
         before, errors = self.done, self._errors
         self._errors = {}
@@ -82,7 +122,7 @@ class Missions(Kit):
             player.trace,
             tuple(player.verdicts),
             tuple(player.faults),
-            dict(getattr(self.of, "values", {})),
+            dict(getattr(self.of, "_applied", getattr(self.of, "values", {}))),
             dict(getattr(self.of, "rows", ())),
         )
 
@@ -104,16 +144,15 @@ class Missions(Kit):
         done = self.done
         return {
             "items": [
-                {
-                    "text": self._text(number),
-                    "done": done[number],
+                self._item(number, done[number])
+                | {
                     "own": mission.done is None,
                     "hint": mission.hint if number in self.hinted else "",
-                    "hinted": not mission.hint or number in self.hinted,
                 }
                 for number, mission in enumerate(self.missions)
             ],
             "fresh": self.fresh,
+            "solving": self._solving,
         }
 
     def __repr__(self) -> str:
@@ -121,14 +160,15 @@ class Missions(Kit):
         return "\n".join(["Missions:", *lines])
 
     def static(self) -> str:
-        items = "".join(
-            f"<li>{escape(mission.text)}"
-            + (
-                f"<details><summary>Hint</summary>{escape(mission.hint)}</details>"
-                if mission.hint
-                else ""
+        def item(one: Mission) -> str:
+            steps = _solutions.describe(self.of, one.solution) if self._is_solvable(one) else ""
+            folds = {"Hint": one.hint, "A solution": steps, "Why it works": one.explanation}
+            folded = "".join(
+                f"<details><summary>{title}</summary>{escape(text)}</details>"
+                for title, text in folds.items()
+                if text
             )
-            + "</li>"
-            for mission in self.missions
-        )
+            return f"<li>{escape(one.text)}{folded}</li>"
+
+        items = "".join(map(item, self.missions))
         return f"<p><b>Missions</b></p><ol>{items}</ol>"

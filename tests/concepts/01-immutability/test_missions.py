@@ -14,10 +14,4 @@ class TestMissions(MissionTests):
     lesson = "01-immutability"
     given = playground
     apart = False  # who pins what r needs has also kept versions
-    ways = (
-        ({}, (Pause("r", at=98, duration=80),)),
-        (VERSIONS, STILL),
-        (SHORT, STILL),
-        (SHORT | {"pins": True}, STILL),
-    )
     half_ways = (({}, ()), (VERSIONS, ()), (VERSIONS, STILL), (SHORT, STILL))

@@ -11,13 +11,6 @@ LATE = (Delay(150, "A", "B", at=190, duration=15),)
 class TestMissions(MissionTests):
     lesson = "02-checkpointing"
     given = playground
-    ways = (
-        ({"A_saves_ms": 400, "B_saves_ms": 400}, ()),
-        ({"A_saves_ms": 600, "B_saves_ms": 740}, ()),
-        ({"A_saves_ms": 460, "B_saves_ms": 610}, ()),
-        ({"A_saves_ms": 400, "markers": True}, ()),
-        ({"A_saves_ms": 210, "markers": True}, LATE),
-    )
     half_ways = (
         ({"A_saves_ms": 400, "markers": True}, ()),
         ({"A_saves_ms": 600, "B_saves_ms": 700}, ()),

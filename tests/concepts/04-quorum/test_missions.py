@@ -29,7 +29,6 @@ HALF_WAYS = [
 class TestMissions(MissionTests):
     lesson = "04-quorum"
     given = playground
-    ways = WAYS
     half_ways = HALF_WAYS
 
     def test_the_hint_of_the_hard_mission_leads_there(self):

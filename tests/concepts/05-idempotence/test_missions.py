@@ -13,13 +13,6 @@ LATE = (Delay(600, "customer", "server", at=10, duration=20),)
 class TestMissions(MissionTests):
     lesson = "05-idempotence"
     given = playground
-    ways = (
-        ({}, ANSWER_LOST),
-        ({"retry_timeout_ms": 5}, ()),
-        ({"deduplication": "in memory"}, (*ANSWER_LOST, *BETWEEN_STEPS)),
-        ({"deduplication": "key first"}, BETWEEN_STEPS),
-        ({"deduplication": "one transaction", "window_ms": 300}, LATE),
-    )
     half_ways = (
         ({}, (Cut("customer", "server", at=10, duration=20),)),
         ({"retry_timeout_ms": 30}, ()),

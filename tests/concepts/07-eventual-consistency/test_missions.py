@@ -3,19 +3,12 @@
 from missions_support import MissionTests
 
 from dsviz.concepts.eventual_consistency import playground
-from dsviz.sim.faults import Partition
 
 
 class TestMissions(MissionTests):
     lesson = "07-eventual-consistency"
     given = playground
     apart = False  # a site that is cut off for good also loses what was written last
-    ways = (
-        ({"gossip_ms": 400}, ()),
-        ({"gossip_ms": 400, "token": True}, ()),
-        ({"b_ahead_ms": 1000}, ()),
-        ({}, (Partition(("c",), ("a", "b"), at=600),)),
-    )
     half_ways = (
         ({"gossip_ms": 400, "token": True}, ()),
         ({"token": True}, ()),

@@ -12,12 +12,6 @@ class TestMissions(MissionTests):
     lesson = "08-leader-follower-replication"
     given = playground
     apart = False
-    ways = (
-        ({"waits_for": 0}, (Crash("L", at=290),)),
-        ({"promise": "written"}, POWER),
-        ({"waits_for": 2}, (Crash("f2", at=200),)),
-        ({}, (Cut("L", "f1", at=200), Crash("L", at=400))),
-    )
     half_ways = (
         ({}, (Crash("L", at=290),)),
         ({}, POWER),

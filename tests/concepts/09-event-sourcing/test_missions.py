@@ -12,12 +12,6 @@ BETWEEN = (PowerLoss("m", at=117), Restart("m", at=150))
 class TestMissions(MissionTests):
     lesson = "09-event-sourcing"
     given = playground
-    ways = (
-        ({"writers": 6}, ()),
-        ({"writers": 8, "expected_version": True}, ()),
-        ({}, AGAIN),
-        ({"mails_by": "m"}, BETWEEN),
-    )
     half_ways = (
         ({"writers": 5}, ()),
         ({"writers": 5, "expected_version": True}, ()),

@@ -14,13 +14,6 @@ def stops(node, at):
 class TestMissions(MissionTests):
     lesson = "10-cqrs"
     given = playground
-    ways = (
-        ({"publishing": "commit first"}, stops("service", 310)),
-        ({"publishing": "publish first"}, stops("service", 310)),
-        ({"idempotent": False}, stops("service", 354)),
-        ({"poll_ms": 200}, ()),
-        ({"poll_ms": 200, "lookups_go_to": "service"}, ()),
-    )
     half_ways = (
         ({"publishing": "commit first"}, stops("service", 340)),
         ({"publishing": "publish first"}, stops("service", 340)),

@@ -12,12 +12,6 @@ DEAF = tuple(Cut(name, "s2", at=600) for name in ("s1", "s3", "s4"))
 class TestMissions(MissionTests):
     lesson = "11-consensus"
     given = playground
-    ways = (
-        ({}, (Crash("s2", at=600), Crash("s4", at=1000))),
-        ({"reads": "local"}, CUT_OFF),
-        ({"randomness_ms": 0}, ()),
-        ({}, DEAF),
-    )
     half_ways = (
         ({}, (Crash("s2", at=600),)),
         ({}, CUT_OFF),

@@ -18,13 +18,6 @@ class TestMissions(MissionTests):
     lesson = "12-producer-acks"
     given = playground
     apart = False  # on the way to the last one a record is refused, which is the third
-    ways = (
-        ({"acks": "1"}, (Crash("b1", at=441),)),
-        ({"unclean": True}, (*BOTH_STAND_STILL, Crash("b1", at=700))),
-        ({"min_insync": 3}, (Crash("b3", at=300),)),
-        ({"idempotent": False}, (Crash("b1", at=572),)),
-        ({"min_insync": 2}, LAST),
-    )
     half_ways = (
         ({"acks": "1"}, (Crash("b2", at=441),)),
         ({}, (*BOTH_STAND_STILL, Crash("b1", at=700))),

@@ -14,13 +14,6 @@ class TestMissions(MissionTests):
     lesson = "13-producer-batching"
     given = playground
     apart = False  # with one request in flight batches fill by themselves, which is the first one
-    ways = (
-        ({"linger_ms": 20}, ()),
-        ({"callback": False}, (Crash("p", at=303),)),
-        ({"room": 10}, STANDS_STILL),
-        ({"idempotent": False}, REQUEST_LOST),
-        ({"idempotent": False, "in_flight": 1}, ANSWER_LOST),
-    )
     half_ways = (
         ({"linger_ms": 100}, ()),
         ({}, (Crash("p", at=303),)),

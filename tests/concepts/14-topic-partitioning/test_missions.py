@@ -11,12 +11,6 @@ C2_STANDS_STILL = (Pause("c2", at=300, duration=300),)
 class TestMissions(MissionTests):
     lesson = "14-topic-partitioning"
     given = playground
-    ways = (
-        ({"skew": 2.0, "work_ms": 25}, ()),
-        ({"add": 2}, C2_STANDS_STILL),
-        ({"add": 2, "care": "barriers"}, C2_STANDS_STILL),
-        ({"skew": 2.0, "salt": True}, C2_STANDS_STILL),
-    )
     half_ways = (
         ({"skew": 2.0}, ()),
         ({"add": 2}, ()),

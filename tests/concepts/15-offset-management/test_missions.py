@@ -18,13 +18,6 @@ class TestMissions(MissionTests):
     lesson = "15-offset-management"
     given = playground
     apart = False  # one crash may skip a record and repeat others
-    ways = (
-        ({"commits": "before"}, stops(300, 400)),
-        ({}, stops(300, 500)),
-        (POOL, stops(450, 500)),
-        ({"reset": "latest", "forgets_ms": 500}, stops(300, 900)),
-        (BUSY, stops(80, 130)),
-    )
     half_ways = (
         ({"commits": "after"}, stops(300, 400)),
         ({"commits": "lowest unfinished"}, stops(300, 500)),

@@ -28,6 +28,5 @@ HALF_WAYS = [
 class TestMissions(MissionTests):
     lesson = "16-consumer-groups"
     given = playground
-    ways = WAYS
     half_ways = HALF_WAYS
     apart = False  # every zombie achieves the first one too

@@ -15,13 +15,6 @@ ALONE = {"way": WAYS[2], "same_id": False, "generations": False}
 class TestMissions(MissionTests):
     lesson = "17-exactly-once"
     given = playground
-    ways = (
-        ({"way": WAYS[0]}, CRASH),
-        ({"way": WAYS[1]}, CRASH),
-        ({"way": WAYS[2], "same_id": False}, LEFT_OPEN),
-        (ALONE, SLEEP),
-        ({"way": WAYS[2]}, SLEEP),
-    )
     half_ways = (
         ({"way": WAYS[0]}, (Crash("p1", at=85),)),
         ({"way": WAYS[1]}, (Crash("p1", at=85),)),

@@ -27,7 +27,6 @@ HALF_WAYS = [
 class TestMissions(MissionTests):
     lesson = "18-write-ahead-log"
     given = playground
-    ways = WAYS
     half_ways = HALF_WAYS
 
     def test_a_setting_that_is_a_number_says_its_unit(self):

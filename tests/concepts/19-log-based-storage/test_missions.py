@@ -12,13 +12,6 @@ PAUSE = (Pause("t", at=300, duration=600),)
 class TestMissions(MissionTests):
     lesson = "19-log-based-storage"
     given = playground
-    ways = (
-        (PARTIAL | {"careful": False}, ()),
-        ({}, PAUSE),
-        ({"retention_ms": 200}, ()),
-        ({}, (Crash("s", at=461), Restart("s", at=468))),
-        ({"memtable_limit": 2}, ()),
-    )
     half_ways = (
         (PARTIAL, ()),
         ({"grace_ms": 600}, PAUSE),

@@ -12,13 +12,6 @@ class TestMissions(MissionTests):
     lesson = "20-database-sharding"
     given = playground
     apart = False  # on the way to one you may come by another
-    ways = (
-        ({"map_ms": 0}, ()),
-        ({"map_ms": 0}, (Delay(100, "map", "r2", at=370, duration=50),)),
-        ({"fence": True, "mover": "remembers"}, DIES),
-        ({"fence": True}, DIES),
-        ({"shards": 64, "vnodes": 100}, ()),
-    )
     half_ways = (
         ({"map_ms": 50}, ()),
         ({"map_ms": 50}, (Delay(100, "map", "r2", at=370, duration=50),)),

@@ -3,7 +3,6 @@
 from missions_support import MissionTests
 
 from dsviz.concepts.time_and_order import playground
-from dsviz.sim.faults import Crash, Restart
 
 WAITING = {"clock": "commit wait", "bob_learns_by": "phone", "clock_error_ms": 80}
 
@@ -11,13 +10,6 @@ WAITING = {"clock": "commit wait", "bob_learns_by": "phone", "clock_error_ms": 8
 class TestMissions(MissionTests):
     lesson = "21-time-and-order"
     given = playground
-    ways = (
-        ({"clock_error_ms": 120}, ()),
-        ({"clock": "hybrid", "bob_learns_by": "phone", "clock_error_ms": 10}, ()),
-        ({"clock": "Lamport"}, (Crash("b", at=240), Restart("b", at=260))),
-        (WAITING | {"epsilon_ms": 70}, ()),
-        (WAITING | {"epsilon_ms": 80}, ()),
-    )
     half_ways = (
         ({"clock_error_ms": 100}, ()),
         ({"clock": "hybrid", "clock_error_ms": 150}, ()),

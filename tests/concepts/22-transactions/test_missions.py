@@ -3,7 +3,7 @@
 from missions_support import MissionTests
 
 from dsviz.concepts.transactions import playground
-from dsviz.sim.faults import Crash, Cut, Pause
+from dsviz.sim.faults import Crash, Cut
 
 TOGETHER = {"level": "repeatable read", "gap_ms": 0}
 
@@ -11,12 +11,6 @@ TOGETHER = {"level": "repeatable read", "gap_ms": 0}
 class TestMissions(MissionTests):
     lesson = "22-transactions"
     given = playground
-    ways = (
-        ({}, (Pause("ann", at=27, duration=60),)),
-        (TOGETHER | {"workload": "bookings"}, ()),
-        (TOGETHER | {"sessions": 6, "retries": 5}, ()),
-        ({}, (Crash("ann", at=37),)),
-    )
     half_ways = (
         ({"gap_ms": 0}, ()),
         (TOGETHER, ()),

@@ -14,13 +14,6 @@ LEASE_HOLDER = (Crash("app2", at=380),)
 class TestMissions(MissionTests):
     lesson = "23-caching"
     given = playground
-    ways = (
-        (HEAVY, ()),
-        (HEAVY | {"protection": "coalescing"}, ()),
-        ({}, SLOW_READER),
-        ({"protection": "leases"}, BEFORE_DELETE),
-        ({"protection": "coalescing"}, LEASE_HOLDER),
-    )
     half_ways = (
         ({"reads_per_s": 200}, ()),
         (HEAVY | {"protection": "leases"}, ()),

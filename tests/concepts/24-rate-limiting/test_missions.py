@@ -3,7 +3,7 @@
 from missions_support import MissionTests
 
 from dsviz.concepts.rate_limiting import playground
-from dsviz.sim.faults import Crash, Cut
+from dsviz.sim.faults import Crash
 
 STORE_LOST = (Crash("store", at=1000),)
 BOUNDED = {"backend": "bounded queue", "ann_per_s": 10}
@@ -13,13 +13,6 @@ class TestMissions(MissionTests):
     lesson = "24-rate-limiting"
     given = playground
     apart = False  # the local fallback also lets Ann exceed her limit
-    ways = (
-        ({}, (Cut("g1", "store", at=1000, duration=500),)),
-        ({"gateways": "fail closed", "ann_per_s": 10}, STORE_LOST),
-        (BOUNDED | {"users_per_s": 50}, ()),
-        (BOUNDED | {"users_per_s": 80, "max_queue": 8}, ()),
-        ({"gateways": "local fallback"}, STORE_LOST),
-    )
     half_ways = (
         ({"gateways": "local buckets"}, ()),
         ({"gateways": "fail closed", "ann_per_s": 10}, ()),
