@@ -7,6 +7,7 @@ from typing import Any
 
 from dsviz.check.mission import Look, Mission
 from dsviz.concepts.immutability import checks, demos
+from dsviz.concepts.immutability.cluster import CHAIR
 from dsviz.content._wording import playground_text
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
@@ -56,28 +57,45 @@ class Setup:
 
 def never_offered(seen: Look) -> bool:
     """Somebody saw an offer that nobody made."""
-    return seen.status("offers are whole") == "violated"
+    # Both fields must come from real offers, because a corrupted value is not a torn read.
+    prices = dict([CHAIR, *(op.value for op in seen.trace.history() if op.f == "write")])
+    results = (op.result for op in checks.torn(seen.trace))
+    mixed = any(name in prices and price in prices.values() for name, price in results)
+    return seen.settings["store"] == "overwrites" and mixed
 
 
 def whole_all_the_same(seen: Look) -> bool:
     """A reader that stood still saw a whole offer."""
-    return seen.settings["store"] == "keeps versions" and _stood_still(seen) and _all_read(seen)
+    return seen.settings["store"] == "keeps versions" and bool(_pauses(seen)) and _all_read(seen)
 
 
 def too_old(seen: Look) -> bool:
     """A version was deleted before its reader had done."""
-    return seen.status("reads succeed") == "violated"
+    failed = (op for op in checks._reads(seen.trace) if op.status == "fail")
+    # A corrupted version number or a restart of the store can also make a read fail.
+    return any(
+        (op.return_ms or 0.0) - (op.call_ms or 0.0) > seen.settings["keeps_ms"]
+        and not checks._spans_a_restart(seen.trace, op)
+        for op in failed
+    )
 
 
 def pinned(seen: Look) -> bool:
-    """Short retention, a long pause, and no reader fails."""
-    now = seen.settings
-    return now["pins"] and now["keeps_ms"] <= 100 and whole_all_the_same(seen)
+    """Short retention, a long pause in the middle of a read, and no read fails."""
+    interrupted = any(_is_between_requests(seen, at) for at in _pauses(seen))
+    return seen.settings["keeps_ms"] <= 100 and interrupted and whole_all_the_same(seen)
 
 
-def _stood_still(seen: Look) -> bool:
-    long = [fault for fault in seen.faults if type(fault).__name__ == "Pause"]
-    return any(fault.duration >= 150 and "r" in fault.nodes for fault in long)
+def _pauses(seen: Look) -> list[float]:
+    """Return when each of the reader's long pauses began."""
+    pauses = [fault for fault in seen.faults if type(fault).__name__ == "Pause"]
+    return [fault.at for fault in pauses if fault.duration >= 150 and "r" in fault.nodes]
+
+
+def _is_between_requests(seen: Look, at: float) -> bool:
+    """Return whether the reader had asked for a name, but not yet for its price."""
+    sent = [e.data for e in seen.trace.select("deliver", kind="read") if e.sent_at <= at]
+    return bool(sent) and max(sent, key=lambda request: request.id).key == "name"
 
 
 def _all_read(seen: Look) -> bool:
