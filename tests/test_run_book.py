@@ -63,3 +63,9 @@ def test_the_map_leads_from_a_lesson_to_the_deep_dives_that_need_it():
         for concept in ConceptMap().state()["concepts"]:
             slugs = [slug for slug, _, _ in concept["dives"]]
             assert (dive.slug in slugs) == (concept["number"] in dive.joins)
+
+
+def test_saving_an_entry_fills_in_its_result_and_no_other():
+    own, other = (run_book(name, lost="Nothing.") for name in (NAME, NAME.replace("G1", "G2")))
+    run_book(NAME).commit(["A crash"])
+    assert [one._view["written"][0] for one in (own, other)] == ["A crash", ""]

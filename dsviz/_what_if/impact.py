@@ -12,7 +12,7 @@ from typing import Any
 from dsviz._what_if.leaders import elections
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.words import Words, is_read, ms, sentence
-from dsviz.check.causes import _answer, _invocation, _request
+from dsviz.check.causes import _invocation, _request
 from dsviz.draw.text import counted
 from dsviz.sim.faults import Restart
 from dsviz.trace import Operation, Trace
@@ -118,6 +118,7 @@ class _Requests:
         self.pairs = [(op, before.get(key)) for key, op in now.items()]
         self.unsent = [op for key, op in before.items() if key not in now and op.status == "ok"]
         self.ok = [(op, was) for op, was in self.pairs if was and op.status == was.status == "ok"]
+        self.slowest = max((_latency(op) for op in self.before if op.status == "ok"), default=0.0)
 
     def _request(self, op: Operation) -> str:
         """Name a request, with its number if its client makes others like it."""
@@ -138,9 +139,9 @@ class _Requests:
                 if op.status == status and (was is None or was.status != status)
                 if not self._is_cut_short(op, was)
             ]
-            count, earlier = (
-                sum(op.status == status for op in ops) for ops in (self.now, self.before)
-            )
+            known = {op.id for op in new}
+            count = sum(op.id in known or self._has_ended(op, status) for op in self.now)
+            earlier = sum(self._has_ended(op, status) for op in self.before)
             if not new or (len(self.now) > _CROWD and count <= earlier * 1.02):
                 continue
             first = new[0]
@@ -159,7 +160,7 @@ class _Requests:
                 text = f"{self._request(first)} was carried out, but got no answer"
                 text += f" ({len(new) - 1} more got none)" if new[1:] else ""
             elif new[1:]:
-                text += f", like {counted(len(new) - 1, 'other request')}"
+                text += f", as did {counted(len(new) - 1, 'other')}"
             at = self.end if len(self.now) > _CROWD or new[1:] else first.return_ms or self.end
             yield Change(sentence(text), at, Rank.FAILED, first)
         # Any other client has decided against a request, or needed fewer retries.
@@ -172,6 +173,11 @@ class _Requests:
             if missing > 1:
                 text = f"{missing:,} of {len(self.before):,} requests were never sent"
             yield Change(sentence(text), self.end, Rank.FAILED)
+
+    def _has_ended(self, op: Operation, status: str) -> bool:
+        """Return whether a request ended so, as opposed to being in progress as the run ends."""
+        is_overdue = self.end - (op.call_ms or 0.0) > self.slowest
+        return op.status == status and (op.return_ms is not None or is_overdue)
 
     def _has_lost_answer(self, op: Operation) -> bool:
         trace = self.run.trace
@@ -206,8 +212,7 @@ class _Requests:
         blamed = {id for verdict in self.run.verdicts for id in verdict.operations}
         for op, was in sorted(reads or other, key=lambda pair: pair[0].id in blamed)[-1:]:
             got = _difference(op.result, was.result, self.words, nouns.get(op.f, ""))
-            more = f", and {len(other) - 1:,} more had another result" if len(other) > 1 else ""
-            text = sentence(f"{self._request(op)} returned {got}{more}")
+            text = sentence(f"{self._request(op)} returned {got}")
             new, old = (one.result if isinstance(one.result, tuple) else () for one in (op, was))
             names = [x for x in new + old if isinstance(x, str) and new.count(x) != old.count(x)]
             yield Change(text, op.return_ms or 0.0, rank, op, tuple(names[:1]))
@@ -220,7 +225,7 @@ class _Requests:
         ]
         if slow:
             op, was = max(slow, key=lambda pair: _latency(pair[0]) - _latency(pair[1]))
-            took = f"{ms(_latency(op))} instead of {ms(_latency(was))}{self._until(op, was)}"
+            took = f"{ms(_latency(op))} instead of {ms(_latency(was))}"
             more = f", and {len(slow) - 1:,} more took longer" if len(slow) > 1 else ""
             text = f"{self._request(op)} took {took}{more}"
             if len(self.now) > _CROWD:
@@ -243,27 +248,16 @@ class _Requests:
             return f"the mean latency rose from {ms(fmean(before))} to {ms(fmean(now))}"
         return ""
 
-    def _until(self, op: Operation, was: Operation) -> str:
-        answer = _answer(self.run.trace, op.id)
-        usual = elections(self.run.original.trace)
-        for at, node in (one for one in elections(self.run.trace) if one not in usual):
-            if not answer or answer.peer != node or at <= (op.call_ms or 0.0):
-                continue
-            if 0 <= answer.time - at <= 2 * _latency(was):  # or else something else held it up
-                return f", until {self.words.node(node)} took over"
-        return ""
-
     def gains(self) -> Iterator[Change]:
         """Yield the requests that succeed only now, or sooner."""
         new = [
             op for op, was in self.pairs if op.status == "ok" and not (was and was.status == "ok")
         ]
         now, before = (sum(op.status == "ok" for op in ops) for ops in (self.now, self.before))
-        if new and (len(self.now) <= _CROWD or now > before * 1.02):
-            text, at = f"{self._request(new[0])} now succeeds", new[0].return_ms or 0.0
-            if len(new) > 1 and now > before:
-                text, at = f"{now:,} requests succeeded instead of {before:,}", self.end
-            yield Change(sentence(text), at, Rank.BETTER, new[0])
+        # Retries shift the pairs, so only the totals say that anything more has succeeded.
+        if new and now > before * 1.02:
+            text = f"{counted(now, 'request')} succeeded instead of {before:,}"
+            yield Change(sentence(text), self.end, Rank.BETTER, new[0])
         elif self.ok:
             slowest, earlier = (max(map(_latency, ops)) for ops in zip(*self.ok, strict=True))
             if earlier > _NOTICEABLE * slowest + self.run.scripted.duration / 200:
@@ -294,12 +288,12 @@ def _difference(new: Any, old: Any, words: Words, noun: str = "") -> str:
     """Quote two results, or else the part in which they differ."""
     now, before = words.value(new), words.value(old)
     if now != before and "…" not in now + before:
-        return f"{noun} {now} instead of {before}".strip()
+        return f"{noun} {now} instead of the original run's {before}".strip()
     if isinstance(new, tuple) and isinstance(old, tuple):
         if missing := [one for one in old if one not in new]:
             return f"a list without {words.value(missing[0])}"
         if len(new) != len(old):
-            return f"{len(new):,} items instead of {len(old):,}"
+            return f"{len(new):,} items instead of the original run's {len(old):,}"
         if Counter(map(repr, new)) == Counter(map(repr, old)):
             return "the same items in another order"
     if isinstance(new, Mapping) and isinstance(old, Mapping):
@@ -307,4 +301,4 @@ def _difference(new: Any, old: Any, words: Words, noun: str = "") -> str:
             if value != old.get(key):
                 part = _difference(value, old.get(key), words)
                 return part if isinstance(value, Mapping) else f"{part} for “{key}”"
-    return f"{now} instead of {before}" if now != before else "another result"
+    return f"{now} instead of the original run's {before}" if now != before else "another result"

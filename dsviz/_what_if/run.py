@@ -147,7 +147,8 @@ class WhatIf:
         last, when = events[-1], " ended" if events[-1].what == "heal" else ""
         if when and (unhealed(self.trace) or still_down(self.trace)):
             last, when = self.trace.select("fault")[-1], " began"
-        return f"The run waited {ms(self.trace.duration - last.time)} after the last fault{when}."
+        length = ms(self.trace.duration - last.time)
+        return f"The run continued for {length} after the last fault{when}."
 
     # The verdicts. A check is known by its number: the player's come first, then the audits.
 

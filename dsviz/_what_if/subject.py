@@ -14,7 +14,6 @@ from dsviz._what_if.words import is_read, sentence
 from dsviz.check.causes import _answer, _invocation, _request
 from dsviz.check.verdict import Verdict
 from dsviz.check.why import _Family
-from dsviz.draw._failure import _stores
 from dsviz.draw.heartbeats import heartbeats
 from dsviz.trace import Event, Message, Operation
 from dsviz.trace._records import records_in
@@ -165,24 +164,7 @@ class Subject:
             return
         by = f" by {words.node(server)}" if server else ""
         text = sentence(f"{words.request(op)} is acknowledged{by}")
-        holders = (
-            []
-            if op.value is None or op.f in ("remove", "delete")
-            else self._holders(op, op.return_ms)
-        )
-        if holders:
-            text += f" The data shows it on {words.nodes(holders)}"
-            text += " only." if len(holders) == 1 else "."
-        yield Moment(op.return_ms, "Acknowledged", text, (op.process, server, *holders))
-
-    def _holders(self, op: Operation, at: float) -> list[str]:
-        held = (one for one in records_in(self.run.trace) if one.since <= at < one.until)
-        nodes = {
-            one.node for one in held if one.node != op.process and _stores(one, op.key, op.value)
-        }
-        changes = self.run.trace.select(("crash", "start"), until=at)
-        is_up = {event.node: event.what == "start" for event in changes}
-        return [node for node in self.run.trace.nodes if node in nodes and is_up[node]]
+        yield Moment(op.return_ms, "Acknowledged", text, (op.process, server))
 
     def _evidence(self) -> Iterator[Moment]:
         words = self.run.words

@@ -80,7 +80,7 @@ class Metrics:
         samples: dict[str, dict[int, list[float]]] = defaultdict(lambda: defaultdict(list))
         operations = {one.name for one in observed if one.what == "invoke"}
         for one in observed:
-            if one.time < self._since:
+            if not self._since <= one.time < self._ends[-1]:  # no interval includes its end
                 continue
             index = self._index(one.time)
             counted, sampled = _measured(one, len(operations) > 1)

@@ -55,6 +55,7 @@ def test_an_incident_in_jupyterlab(open_notebook):
 
     assert play(desk, CODE) == "Solved."
     page.locator(".ds-player", has_text="What really happened").wait_for()
+    assert 60 < desk.locator(".dc-headline").bounding_box()["y"] < 500
     audit(page, ".dc-on-call", "debrief")
 
 

@@ -1,5 +1,6 @@
 """The text of a failed check: which violation it reports, its origin, and what it leaves out."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -249,3 +250,12 @@ def test_a_failed_check_says_why_it_has_points():
         assert "5/5" not in text.replace(" ", "")
         assert "1 point is given instead for the steps that you finished." in text
         assert "Violation b." not in text
+
+
+def test_the_table_adds_up_and_the_note_names_the_steps_that_remain():
+    lab, marks = lab_named("00-your-first-node"), [Mark("faults", 0, 10, "not yet.")]
+    left = ("broadcast", "snapshot")
+    found = scored(lab, marks, [], lambda check: Mark("", 0, 0, "", holds=check.step not in left))
+    assert table(found.marks).split()[-3:] == ["finished", "steps", f"+{found.points}"]
+    assert re.findall(r"step (\d)", found.notes[0]) == ["7", "8"]
+    assert "finished steps" not in table(marks)

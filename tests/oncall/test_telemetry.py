@@ -152,3 +152,8 @@ def test_each_line_of_a_system_has_a_level_and_a_known_event():
         for (_, event, _), among in templates.items() if needed else ():
             assert event in events | {"crash", "slow_sync", "disk_error"}
             assert all(one.text.split(" ")[0] in ("", *_logs.LEVELS) for one in among), among
+
+
+def test_a_constant_load_has_no_peak_where_the_period_ends_on_a_request():
+    telemetry = _telemetry.Telemetry(shop().run(0), 10, 510, step=100)
+    assert telemetry._metrics.series["app"]["requests/s"] == [10] * 5

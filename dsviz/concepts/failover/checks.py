@@ -71,7 +71,7 @@ def _verdict_on_missing(trace: Trace, missing: list[Operation]) -> Verdict:
         gone.append(op)
     verdict = verdict_on_lost(trace, gone)
     if gone and gone[0].id in holders:
-        text = f"Only {trace._name(holders[gone[0].id])} has it, and a former leader's log is"
+        text = f"Only {trace._name(holders[gone[0].id])} has it, and after a failover its log is"
         return replace(verdict, sentence=f"{verdict.sentence} {text} overwritten when it rejoins.")
     if missing and not gone:
         if gone := _diverged(trace, {op: acks[cause] for op, cause in answers.items()}):

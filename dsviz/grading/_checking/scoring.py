@@ -40,8 +40,13 @@ def _with_steps(
     worth = _worth(lab, len(finished), len(steps), most)
     if worth <= earned:
         return marks, []
-    count = f"{len(finished)} of {len(steps)}: {', '.join(map(str, finished))}"
-    note = f"Your code gets {worth} of its points for the steps whose checks pass ({count})"
+    note = f"Your code gets {worth} of its points for the steps whose checks pass"
+    if lab._guide is None:
+        note += f" ({len(finished)} of {len(steps)}: {', '.join(map(str, finished))})"
+    else:
+        left = [lab._guide.step(step) for step in steps if step not in finished]
+        named = "; ".join(f"step {one.number}, “{one.title}”" for one in left)
+        note += f" ({len(finished)} of {len(steps)})" + (f". Still to do: {named}" if left else "")
     return _adjusted(marks, worth - earned), [note]
 
 

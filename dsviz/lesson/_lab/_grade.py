@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from pathlib import Path
+from textwrap import fill
 
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import table
+from dsviz.grading.lab import WIDTH, table
 from dsviz.grading.sandbox._threads import practice_nursery
 from dsviz.grading.submission import read_submission
 from dsviz.widgets.kit._submit import Grade
@@ -16,5 +17,7 @@ def grade_of(path: Path, progress: Callable[[int, int], None]) -> Grade:
     """Return the grade of a file. Raises DsvizError if it cannot be graded."""
     result = grade(read_submission(path), progress, _start=practice_nursery)
     title = f"{path.name}: {result.points} of {result.max} points. {result.outcome}."
-    report = "\n".join([table(result.marks), *(f"Note: {note}" for note in result.notes)])
+    report = "\n".join(
+        [table(result.marks), *(fill(f"Note: {note}", WIDTH) for note in result.notes)]
+    )
     return Grade("passed" if result.passed else "failed", title, report)

@@ -20,6 +20,8 @@ export async function startCluster(button, guarded) {
     await nextFrame(); // the player takes its new runs with the next frame
     player.goTo(time);
     player.play();
+    await nextFrame();
+    place.scrollIntoView({ block: "nearest" }); // its answer makes the player taller
   }
 
   button.onclick = guarded(async () => {

@@ -52,13 +52,14 @@ function station(kit, one, path) {
   const { chosen, concepts } = kit.state;
   const needed = concepts.find((other) => other.number === chosen).after.includes(one.number);
   const state = isFinished(one) ? "done" : one.share > 0 ? "begun" : one.there ? "there" : "planned";
-  const words = { done: "done", begun: `${Math.round(one.share * 100)} % done`, there: "not started", planned: "not written yet" };
+  const share = kit.state.path.shares[one.slug] || one.share; // as in the list of steps
+  const words = { done: "done", begun: `${Math.round(share * 100)} % done`, there: "not started", planned: "not written yet" };
   const node = h(
     "button",
     {
       type: "button",
       className: "dk-station",
-      style: `--share: ${one.share}`,
+      style: `--share: ${share}`,
       "data-state": state,
       "data-on-path": String(path.indexOf(one.number) >= 0),
       "data-near": String(needed),

@@ -4,6 +4,9 @@ function view(kit) {
   kit.root.setAttribute("aria-label", "On call");
   kit.root.classList.add("dc-root", "dc-on-call");
   kit.root.append(...(kit.state.pages ? pageList(kit) : incidentOf(kit)).filter(Boolean));
+  // The verdict is above the console, and the button that asks for it is far down.
+  if (kit.local.awaitsVerdict) kit.root.querySelector(".dc-headline")?.scrollIntoView({ block: "start" });
+  kit.local.awaitsVerdict = Boolean(kit.state.code && !kit.state.debrief);
 }
 
 function pageList(kit) {

@@ -6,6 +6,17 @@ function view(kit) {
   const after = happened.length > 0;
   kit.root.setAttribute("aria-label", "Run book");
   kit.root.classList.add("dk-prediction");
+  // The web edition folds the whole cell, so its reader has already asked to see the result.
+  const folded = after && !kit.state.written.some(Boolean) && !kit.local.asked && !kit.root.closest("[data-folds-outputs]");
+  kit.root.toggleAttribute("data-folded", folded);
+  if (folded) {
+    const show = button("Show what happened", () => {
+      kit.local.asked = true;
+      kit.draw();
+    });
+    kit.root.append(h("p", { className: "dk-soft", text: "Save your answers above to compare them with what happened." }), h("div", { className: "dk-row" }, show));
+    return;
+  }
   kit.root.append(
     h("p", { className: "dk-ask" }, h("span", { className: "dk-tag", text: "Run book" }), incident),
     after ? compared(kit) : written(kit),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from html import escape
 from typing import Any
+from weakref import WeakSet
 
 from dsviz.answers import answer, keep
 from dsviz.content import incident
@@ -20,6 +21,9 @@ ASKS = (
 _RETIRED = "What alerts you first?"
 LONGEST = 500  # characters of an answer
 
+#: The results on display, so that saving an entry can fill in its own.
+_results: WeakSet[RunBook] = WeakSet()
+
 
 class RunBook(Kit):
     """Asks for the three parts of a line; with `lost` it shows them beside what happened."""
@@ -32,6 +36,8 @@ class RunBook(Kit):
         self.name, self.incident = name, about.what if lost else about.page
         self.happened = (about._evidence, lost, about.do) if lost else ()
         super().__init__()
+        if lost:
+            _results.add(self)
 
     def commit(self, value: Any) -> None:
         """Keep the line: a text for each question. Raises DsvizError for one without any text."""
@@ -43,7 +49,9 @@ class RunBook(Kit):
         cause, *others = *texts, *[""] * (len(ASKS) - len(texts))
         keep(self.name, [self._saved()[0], *others])
         keep(f"{self.name}/cause", cause)
-        self.refresh()
+        for one in (self, *_results):
+            if one.name == self.name:
+                one.refresh()
 
     @property
     def written(self) -> list[str]:

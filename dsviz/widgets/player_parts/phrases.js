@@ -43,10 +43,10 @@ function nodeInWords(run, node) {
 }
 
 /** A fault's own sentence, with an article if it begins with a name such as "server". */
-export function faultInWords({ text: own, nodes }) {
+export function faultInWords({ text: own, nodes, what }) {
   const text = own.replace(/ from [\d,.]+ to ([\d,.]+ ms)$/, " until $1"); // it is said when the fault begins
   const [first] = text.split(/[ ']/);
-  if (!nodes.includes(first) || /\d/.test(first)) return text;
+  if (what === "Partition" || !nodes.includes(first) || /\d/.test(first)) return text;
   return `${COMMON_NOUN.test(first) && !PLURAL.test(first) ? "the" : "node"} ${text}`;
 }
 
@@ -71,7 +71,10 @@ export function operationInWords(run, row) {
   const isWrite = ["write", "put", "set"].includes(f) && value;
   const plain = { f, request: withArticle(f, "request"), operation: `“${f}” request`, isRead };
   if (!(isRead || isWrite) || !/^[^\s…]+$/.test(key) || run.names.includes(key) || isCrowd(run, run.ops.client[row])) return plain;
-  const action = isRead ? `for the value of the key “${key}”` : `to set the key “${key}” to ${valueInWords(value)}`;
+  // A key that nobody reads, and that is the only one, is just where the simulator files the writes.
+  run.usesKeys ??= new Set([...run.ops.text].map((text) => run.text(text).split(" = ")[0])).size > 1;
+  const write = run.usesKeys ? `to set the key “${key}” to` : "to write";
+  const action = isRead ? `for the value of the key “${key}”` : `${write} ${valueInWords(value)}`;
   return { ...plain, operation: `request ${action}`, action, key };
 }
 
