@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from functools import wraps
 from typing import Any
 
 from dsviz import laws
 from dsviz.check import measures
-from dsviz.check._outages import still_down
 from dsviz.check.mission import Look, Mission
+from dsviz.check.verdict import Verdict
 from dsviz.concepts.quorum.cluster import Prober
-from dsviz.concepts.quorum.demos import Store, versions_behind
+from dsviz.concepts.quorum.demos import Store, _fresh, versions_behind
 from dsviz.content._wording import playground_text
+from dsviz.errors import listed
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
+from dsviz.trace._history import Operation
 
 _TEXT = playground_text(__file__)
 
@@ -60,7 +64,9 @@ class Setup:
         """Return eight writes and reads to watch."""
         ms = {"lnkd-ssd": 60.0, "lnkd-disk": 160.0, "ymmr": 400.0}[latencies]
         client = Prober(trials=8, read_delay=read_delay_ms, pause=ms / 16, timeout=1e6)
-        return self.store._probed(self._coordinator(N, R, W, repair, sloppy), client, latencies, ms)
+        coordinator = self._coordinator(N, R, W, repair, sloppy)
+        scenario = self.store._probed(coordinator, client, latencies, ms)
+        return replace(scenario, checks=(_fresh_with_sets(R, W),))
 
     def numbers(
         self,
@@ -94,6 +100,34 @@ class Setup:
         return kind(replicas=tuple(f"r{n}" for n in range(1, N + 1)), R=R, W=W)
 
 
+def _repliers(trace: Trace, op: Operation) -> list[str]:
+    """Return the nodes whose replies to `op` reached the coordinator, in order of arrival."""
+    arrived = list(trace.select("deliver", node=Prober.coordinator))
+    requests = {e.data.id for e in arrived if e.data.kind == op.f and e.sent_at == op.call_ms}
+    kind = "value" if op.f == "read" else "stored"
+    replies = (e.data for e in arrived if e.data.kind == kind)
+    return list(dict.fromkeys(msg.src for msg in replies if msg.op in requests))
+
+
+def _fresh_with_sets(R: int, W: int) -> Callable[[Trace], Verdict]:
+    """Return the check for stale reads, which also names the two sets if they do not overlap."""
+
+    @wraps(_fresh)
+    def judge(trace: Trace) -> Verdict:
+        verdict = _fresh(trace)
+        if verdict.status != "violated":
+            return verdict
+        ops = {op.f: op for op in trace.history() if op.id in verdict.operations}
+        wrote, read = _repliers(trace, ops["write"])[:W], _repliers(trace, ops["read"])[:R]
+        if (len(wrote), len(read)) != (W, R) or set(wrote) & set(read):
+            return verdict
+        # A what-if's answer shows only the first sentence.
+        sets = f"Carol's read from {listed(read)} missed a write acknowledged by {listed(wrote)}."
+        return replace(verdict, sentence=f"{sets} {verdict.sentence}")
+
+    return judge
+
+
 def _p99(times: list[float]) -> str:
     return f"{laws.percentile(times, 0.99):,.2f} ms" if times else "no replies"
 
@@ -123,21 +157,24 @@ def majority_of_four(seen: Look) -> bool:
 
 
 def write_hangs(seen: Look) -> bool:
-    """W = N, only replicas are down, and a write has waited in vain."""
+    """N = W = 3, one replica has crashed, and a write has waited in vain for its reply."""
     now, trace = seen.settings, seen.trace
-    unanswered = (op for op in trace.history() if op.f == "write" and op.status != "ok")
-    hangs = any(
-        (op.return_ms or trace.duration) - (op.call_ms or 0) >= _HANGS_MS for op in unanswered
+    crashes = [event for event in trace.select("crash") if str(event.node).startswith("r")]
+    if not now["N"] == now["W"] == 3 or len({event.node for event in crashes}) != 1:
+        return False
+    return any(
+        crashes[0].time <= (op.call_ms or 0) + _HANGS_MS <= (op.return_ms or trace.duration)
+        and crashes[0].node not in _repliers(trace, op)
+        for op in trace.history()
+        if op.f == "write"
     )
-    only_replicas = {node[0] for node in still_down(trace)} == {"r"}
-    return now["W"] == now["N"] and only_replicas and hangs
 
 
 def stale_although_they_meet(seen: Look) -> bool:
-    """Stand-ins, R + W > N, and a stale read all the same."""
+    """A sloppy quorum with N = 3 and R = W = 2, a fault, and a stale read."""
     now = seen.settings
-    stale = seen.status("reads are fresh") == "violated"
-    return now["sloppy"] and now["R"] + now["W"] > now["N"] and stale
+    as_asked = now["sloppy"] and (now["N"], now["R"], now["W"]) == (3, 2, 2)
+    return as_asked and bool(seen.faults) and seen.status("reads are fresh") == "violated"
 
 
 MISSIONS = (
