@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from itertools import combinations
 from typing import Any
 
 from dsviz.check.mission import Look, Mission
-from dsviz.concepts.checkpointing.checks import snapshot, snapshot_is_whole
+from dsviz.concepts.checkpointing.checks import _saves, snapshot, snapshot_is_whole
 from dsviz.concepts.checkpointing.cluster import Payer
 from dsviz.content._cast import Cast
 from dsviz.content._wording import playground_text
 from dsviz.sim.network import Network
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Event, Trace
 
 _TEXT = playground_text(__file__)
 
@@ -62,34 +64,58 @@ def _held(seen: Look) -> int:
     return sum(amount for _, amount in parts.values()) if len(parts) == 2 else 1000
 
 
+def _cut_is_inconsistent(trace: Trace) -> bool:
+    """Tell whether a payment was sent after the cut and received before it."""
+    place = {event.seq: number for number, event in enumerate(trace)}
+    cut = {node: place[own[0].seq] for node, own in _saves(trace).items()}
+    return any(
+        place[event.cause] > cut[event.data.src] and place[event.seq] < cut[event.data.dst]
+        for event in trace.select("deliver", kind="money")
+    )
+
+
+def _marker_changed_places(trace: Trace) -> bool:
+    """Tell whether a marker overtook a payment on its channel, or a payment a marker."""
+    arrivals: dict[int, Event] = {}
+    for event in trace.select(("deliver", "flight")):
+        arrivals.setdefault(event.data.id, event)  # a late duplicate was not overtaken
+    return any(
+        first.what == "deliver"
+        and first.node == later.node
+        and first.data.kind != later.data.kind
+        and first.data.id > later.data.id
+        for first, later in combinations(arrivals.values(), 2)
+    )
+
+
 def too_little(seen: Look) -> bool:
-    """Without any fault, the snapshot lacks money."""
-    return not seen.faults and not seen.settings["markers"] and _held(seen) < 1000
+    """Without markers, the snapshot lacks money."""
+    return not seen.settings["markers"] and _held(seen) < 1000
 
 
 def too_much(seen: Look) -> bool:
-    """Without any fault, the snapshot holds money that never existed."""
-    return not seen.faults and _held(seen) > 1000
+    """The cut is inconsistent, and the snapshot holds too much money."""
+    return _held(seen) > 1000 and _cut_is_inconsistent(seen.trace)
 
 
 def far_apart_and_whole(seen: Look) -> bool:
-    """Cuts at least 150 ms apart, no markers, and all is there."""
-    now = seen.settings
-    apart = abs(now["A_saves_ms"] - now["B_saves_ms"])
-    whole = seen.status("the snapshot is whole") == "ok"
-    return not now["markers"] and not seen.faults and apart >= 150 and whole
+    """Without markers, the accounts save at least 150 ms apart and the total is right."""
+    if seen.settings["markers"] or seen.status("the snapshot is whole") != "ok":
+        return False
+    first, second = (at for at, _ in snapshot(seen.trace).values())
+    return abs(first - second) >= 150
 
 
 def on_its_way(seen: Look) -> bool:
-    """The markers find money on a channel."""
-    parts = [value for _, value in seen.trace.shown("A", "saved") if value is not None]
-    whole = seen.status("the snapshot is whole") == "ok"
-    return seen.settings["markers"] and len(parts) > 1 and whole
+    """A records a payment as channel state."""
+    payments = {event.seq for event in seen.trace.select("deliver", node="A", kind="money")}
+    changes = seen.trace.select("state", node="A")
+    return any(event.cause in payments and "saved" in event.data for event in changes)
 
 
 def overtaken(seen: Look) -> bool:
-    """Markers, and the snapshot is wrong all the same."""
-    return seen.settings["markers"] and seen.status("the snapshot is whole") == "violated"
+    """A marker and a payment arrive out of order, and the snapshot is wrong."""
+    return seen.status("the snapshot is whole") == "violated" and _marker_changed_places(seen.trace)
 
 
 MISSIONS = (
