@@ -72,7 +72,8 @@ _FEW = 20  # requests
 
 @labeled("the service recovers")
 def recovers(trace: Trace) -> Verdict:
-    """Judge: of the requests sent 5 s after the last fault or later, most are answered."""
+    """Judge: of the requests sent 5 s after the last fault or later, most are answered, and the
+    service has not collapsed by the end."""
     name, calm = "it recovers", last_fault(trace)
     since = calm + SETTLED
     sent = [op for op in trace.history() if (op.call_ms or 0.0) >= since]
@@ -84,9 +85,16 @@ def recovers(trace: Trace) -> Verdict:
     good, count = len(ended) - len(lost), len(ended) + waiting
     if count < _FEW:
         return Verdict(name, "undecided", "Too few requests arrived after the last fault to tell.")
-    said = f"Of the {count:,} requests sent after {since:,.0f} ms, {good / count:.0%} succeeded"
+    total = len(sent if waiting else ended)
+    which = "requests" if total == len(sent) else "finished requests"
+    said = f"Of the {total:,} {which} sent after {since:,.0f} ms, {good / total:.0%} succeeded"
     if good >= LEAST * count:
-        return Verdict(name, "ok", f"{said}.")
+        # A good average can hide a storm that began late in the run.
+        since = max(op.return_ms or 0.0 for op in ended if op.status == "ok")
+        lost = [op for op in lost if (op.return_ms or 0.0) > since]
+        if len(lost) < _FEW or not _swamped(trace):
+            return Verdict(name, "ok", f"{said}.")
+        said = f"After {since:,.0f} ms, {len(lost):,} requests failed and none succeeded"
     if excuse := _lasting(trace) or _aftereffect(trace, calm):
         return Verdict(name, "undecided", f"{said}, but {excuse}.")
     if waiting:
@@ -99,6 +107,12 @@ def recovers(trace: Trace) -> Verdict:
 
 def _waited(trace: Trace, op: Operation) -> float:
     return (trace.duration if op.return_ms is None else op.return_ms) - (op.call_ms or 0.0)
+
+
+def _swamped(trace: Trace) -> bool:
+    """Return whether the queues end up far longer than a random burst makes them."""
+    queues = lines(trace, trace.duration)
+    return sum(queues.values()) > _FEW * len(queues)
 
 
 def _lasting(trace: Trace) -> str:

@@ -14,6 +14,7 @@ from dsviz.concepts.load_balancing import demos
 from dsviz.concepts.load_balancing.checks import SETTLED, failed, share
 from dsviz.content._cast import Cast
 from dsviz.content._wording import playground_text
+from dsviz.sim.faults import ClockSkew, Crash, DiskFailure, DiskStall, Pause, PowerLoss
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 
@@ -102,22 +103,24 @@ def nobody_notices(seen: Look) -> bool:
 def stays_down(seen: Look) -> bool:
     """The fault is over, and its damage is not."""
     lasts = any(fault.hits_links and fault.ends is None for fault in seen.faults)
-    is_over = bool(seen.faults) and not lasts and seen.status("it recovers") == "violated"
+    # These cannot cause an outage: there are no disks, and a skew does not change a timeout.
+    harmless = all(isinstance(one, ClockSkew | DiskFailure | DiskStall) for one in seen.faults)
+    is_over = not harmless and not lasts and seen.status("it recovers") == "violated"
     is_down = failed(seen.trace, since=last_fault(seen.trace) + SETTLED) > 90
     return seen.settings["requests_per_s"] <= 30 and is_over and is_down
 
 
 def comes_back(seen: Look) -> bool:
     """Two servers were away with three retries, and the service recovers."""
-    away = {fault.node for fault in seen.faults if type(fault).__name__ in ("Crash", "Pause")}
-    away -= {"users", "lb"}
+    stops = (fault for fault in seen.faults if isinstance(fault, Crash | Pause | PowerLoss))
+    away = {node for fault in stops for node in fault.nodes} - {"users", "lb"}
     return len(away) > 1 and seen.settings["retries"] >= 3 and seen.status("it recovers") == "ok"
 
 
 def by_itself(seen: Look) -> bool:
     """No fault at all, enough servers, and nothing is answered."""
     enough = seen.settings["requests_per_s"] < 50 and seen.settings["s1"] == "is well"
-    return enough and not seen.faults and _down(seen)
+    return enough and seen.settings["retries"] > 0 and not seen.faults and _down(seen)
 
 
 def _down(seen: Look) -> bool:
