@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import Any
 
 from dsviz.check.mission import Look, Mission
 from dsviz.concepts.leader_follower_replication import demos
 from dsviz.content._wording import playground_text
-from dsviz.sim.faults import Restart
+from dsviz.sim.faults import Fault, Partition, Restart
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
 
 _TEXT = playground_text(__file__)
 _BLOCKED_MS = 300  # longer than any write takes without faults, and over before the shortest run is
@@ -62,11 +64,24 @@ def one_fault(seen: Look) -> bool:
 
 
 def all_stop(seen: Look) -> bool:
-    """Everybody is waited for, one is away, and a write has no answer for `_BLOCKED_MS`."""
+    """The leader waits for both followers, and one fault blocks all writes for `_BLOCKED_MS`."""
     trace, faults = seen.trace, [one for one in seen.faults if not isinstance(one, Restart)]
-    away = len(faults) == 1 and not set(faults[0].nodes).isdisjoint(demos.FOLLOWERS)
-    waits = ((op.return_ms or trace.duration) - (op.call_ms or 0.0) for op in trace.history())
-    return seen.settings["waits_for"] == 2 and away and max(waits, default=0.0) >= _BLOCKED_MS
+    away = len(faults) == 1 and _hits_a_follower(faults[0], trace.nodes)
+    return seen.settings["waits_for"] == 2 and away and _longest_stall(trace) >= _BLOCKED_MS
+
+
+def _hits_a_follower(fault: Fault, nodes: Iterable[str]) -> bool:
+    followers = set(demos.FOLLOWERS)
+    if isinstance(fault, Partition):
+        return set(fault.a) <= followers or (set(fault.b) or set(nodes) - set(fault.a)) <= followers
+    return not followers.isdisjoint(fault.nodes)
+
+
+def _longest_stall(trace: Trace) -> float:
+    """Return the longest gap between acknowledgments that ends with a write still waiting."""
+    writes = trace.history()
+    times = [writes[0].call_ms or 0.0, *(op.return_ms or trace.duration for op in writes)]
+    return max(end - start for start, end in pairwise(sorted(times)))
 
 
 def the_wrong_one(seen: Look) -> bool:
@@ -81,8 +96,8 @@ def _lost(seen: Look) -> bool:
 
 def _lost_from_the_cache(seen: Look) -> bool:
     now, lsns = seen.settings, [lsn for _, lsn in seen.trace.shown("f1", "lsn")]
-    shrank = lsns != sorted(lsns)
-    return now["promise"] == "written" and now["waits_for"] > 0 and shrank and _lost(seen)
+    had_it = any(op.result <= max(lsns, default=0) for op in demos.lost(seen.trace))
+    return now["promise"] == "written" and now["waits_for"] > 0 and had_it and _lost(seen)
 
 
 MISSIONS = (

@@ -3,9 +3,12 @@
 from missions_support import MissionTests
 
 from dsviz.concepts.leader_follower_replication import playground
-from dsviz.sim.faults import Crash, Cut, PowerLoss, Restart
+from dsviz.sim.faults import Crash, Cut, Delay, Partition, Pause, PowerLoss, Restart
 
 POWER = (PowerLoss(("L", "f1", "f2"), at=105), Restart("f1", at=200))
+BOTH, WRITTEN = {"waits_for": 2}, {"promise": "written"}
+# Server B loses w1 and fetches it again. The write that is lost later never reaches it.
+REFETCHED = (PowerLoss(("f1",), at=105), Restart("f1", at=120), Cut("L", "f1", at=200))
 
 
 class TestMissions(MissionTests):
@@ -17,6 +20,20 @@ class TestMissions(MissionTests):
         ({}, POWER),
         ({"waits_for": 1}, (Crash("f2", at=200),)),
         ({"waits_for": 2}, (Cut("L", "f1", at=200), Crash("L", at=400))),
+    )
+    wins = (
+        (2, WRITTEN, POWER),
+        (3, BOTH, [Pause("f2", at=200, duration=300)]),
+        (3, BOTH, [Cut("L", "f1", at=200)]),
+        (3, BOTH, [Partition(("c", "L", "f1"), at=200)]),
+    )
+    misses = (
+        (2, WRITTEN, POWER[:1]),
+        (2, WRITTEN, [*REFETCHED, Crash("L", at=400)]),
+        (3, BOTH, [Pause("f2", at=200, duration=200)]),
+        (3, BOTH, [Delay(150, "L", "f2", at=200)]),
+        (3, BOTH, [Partition(("L", "f1", "f2"), at=200)]),
+        (3, BOTH, [Crash("f2", at=700)]),
     )
 
     def test_a_write_that_never_reached_f1_was_not_written_there(self):
