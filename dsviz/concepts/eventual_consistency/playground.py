@@ -8,15 +8,18 @@ from typing import Any
 
 from dsviz.check.measures import latencies
 from dsviz.check.mission import Look, Mission
-from dsviz.concepts.eventual_consistency.checks import _held, missed
+from dsviz.concepts.eventual_consistency.checks import _arrival, _held, _informed, missed
 from dsviz.concepts.eventual_consistency.cluster import SITES, Peer
 from dsviz.concepts.eventual_consistency.demos import _skew, _trip, roaming
 from dsviz.content._wording import playground_text
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
+from dsviz.trace._history import Operation
 
 _TEXT = playground_text(__file__)
 
 _ROUNDS = 20
+_WAIT_MS = 100  # as in the text of mission 2
 _APART_MS = 1000  # as in the text of mission 4
 
 CONTROLS: dict[str, Any] = {
@@ -66,16 +69,33 @@ def misses_its_own_write(seen: Look) -> bool:
 
 
 def waits_instead(seen: Look) -> bool:
-    """Slow gossip and a token: nothing is missed, and a read waits."""
-    now, reads = seen.settings, latencies(seen.trace, "read")
-    kept = seen.status("read your writes") == "ok"
-    return now["token"] and kept and max(reads, default=0.0) > 100
+    """With a token, nothing is missed, and a slow read has waited for gossip."""
+    if not seen.settings["token"] or seen.status("read your writes") != "ok":
+        return False
+    return any(
+        (op.return_ms or 0.0) - (op.call_ms or 0.0) > _WAIT_MS and _was_held(seen.trace, op)
+        for op in seen.trace.history()
+        if (op.f, op.status) == ("read", "ok")
+    )
+
+
+def _was_held(trace: Trace, read: Operation) -> bool:
+    """Return whether a replica lacked one of the client's writes, and put off its answer."""
+    arrival = _arrival(trace, read)
+    writes = [op for op in trace.history() if (op.f, op.status) == ("write", "ok")]
+    earlier = [op for op in writes if op.invoked < read.invoked]
+    if all(arrival.node in _informed(trace, op, arrival) for op in earlier):
+        return False
+    replies = trace.select("deliver", read.process, "ok", since=arrival.time)
+    return next((e.sent_at > arrival.time for e in replies if e.peer == arrival.node), False)
 
 
 def all_agree_on_the_older(seen: Look) -> bool:
-    """All sites hold the same, and it is not what was written last."""
-    agreed = seen.status("sites converge") == "ok"
-    return agreed and seen.status("the later write stays") == "violated"
+    """The running replicas agree on a value from before the last acknowledged write."""
+    written = [op.value for op in seen.trace.history() if (op.f, op.status) == ("write", "ok")]
+    older = range(max(written, default=0))  # Alice writes increasing numbers
+    held = set(_held(seen.trace).values())
+    return len(held) == 1 and held.pop() in older
 
 
 def never_meet(seen: Look) -> bool:
