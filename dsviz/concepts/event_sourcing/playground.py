@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from bisect import bisect
 from dataclasses import dataclass, replace
 from typing import Any
 
 from dsviz.check.mission import Look, Mission
-from dsviz.concepts.event_sourcing.checks import _one_email_each, _stored, balance
+from dsviz.concepts.event_sourcing.checks import SENT, _one_email_each, balance
 from dsviz.concepts.event_sourcing.cluster import EmailProvider
 from dsviz.concepts.event_sourcing.demos import Bank
 from dsviz.content._wording import playground_text
@@ -63,8 +64,9 @@ def debts(seen: Look) -> bool:
 
 
 def gives_up(seen: Look) -> bool:
-    """A client was refused only because others were quicker."""
-    return any(op.result == "too many conflicts" for op in seen.trace.history())
+    """A handler reached its limit of conflicts, whether or not its answer arrived."""
+    answers = seen.trace.select(SENT, kind="fail")
+    return any(answer.data.reason == "too many conflicts" for answer in answers)
 
 
 def rebuilt(seen: Look) -> bool:
@@ -78,9 +80,15 @@ def between(seen: Look) -> bool:
 
 
 def _twice(seen: Look) -> bool:
+    trace = seen.trace
+    # A restarted store uses the same positions for different events.
+    starts = [start.time for start in trace.select("start", node="store")]
     # By id, because a request that the network duplicates was sent only once.
-    requests = {event.data.id for event in seen.trace.select("deliver", kind="mail")}
-    return len(requests) > _stored(seen.trace)
+    requests = {
+        mail.data.id: (bisect(starts, trace.event(mail.cause).sent_at), mail.data.event)
+        for mail in trace.select("deliver", kind="mail")
+    }
+    return len(requests) > len(set(requests.values()))
 
 
 MISSIONS = (
