@@ -70,9 +70,15 @@ def _counted_twice(seen: Look) -> bool:
 
 
 def _found_despite_lag(seen: Look) -> bool:
-    lags = seen.settings["publishing"] == "outbox" and seen.settings["poll_ms"] > 70
     found = [op for op in seen.trace.history() if op.f == "find_order" and op.result]
-    return lags and seen.settings["lookups_go_to"] == "service" and len(found) == 3
+    if seen.faults or len(found) < 3:
+        return False
+    # A lookup takes equally long to either model, so one that beats its event would have missed.
+    events = seen.trace.select("deliver", "read_model", "order_placed")
+    return any(
+        not any(e.data.order == lookup.data.key and e.seq < lookup.seq for e in events)
+        for lookup in seen.trace.select("deliver", "service", "find_order")
+    )
 
 
 MISSIONS = (

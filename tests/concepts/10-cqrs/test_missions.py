@@ -2,9 +2,10 @@
 
 from missions_support import MissionTests
 
-from dsviz.check.mission import Look
 from dsviz.concepts.cqrs import playground
-from dsviz.sim.faults import Crash, Duplicate, Restart
+from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Restart
+
+DIRECT = {"lookups_go_to": "service"}
 
 
 def stops(node, at):
@@ -18,8 +19,22 @@ class TestMissions(MissionTests):
         ({"publishing": "commit first"}, stops("service", 340)),
         ({"publishing": "publish first"}, stops("service", 340)),
         ({}, stops("service", 354)),
-        ({"lookups_go_to": "service"}, ()),
+        (DIRECT, ()),
         ({"poll_ms": 200}, ()),
+    )
+    wins = (
+        (1, {"publishing": "publish first"}, [Cut("service", "read_model", at=250)]),
+        (3, {"idempotent": False}, [Duplicate(1.0, "service", "read_model", at=100)]),
+        (4, {"poll_ms": 90}, ()),
+        (5, DIRECT | {"poll_ms": 90}, ()),
+        (5, DIRECT | {"poll_ms": 130}, ()),
+    )
+    misses = (
+        (4, {"poll_ms": 110}, ()),
+        *((5, DIRECT | {"poll_ms": ms}, ()) for ms in (80, 110, 120)),
+        (5, DIRECT | {"poll_ms": 200, "publishing": "commit first"}, ()),
+        (5, DIRECT | {"poll_ms": 200}, [Crash("service", at=50)]),
+        (5, DIRECT, [Delay(200, "service", "read_model", at=50)]),
     )
 
     def test_a_fault_that_only_looks_like_the_goal_wins_nothing(self):
@@ -30,7 +45,3 @@ class TestMissions(MissionTests):
         down = [Crash("read_model", at=50)]
         assert self.achieved({"publishing": "outbox"}, down) == []
         assert self.achieved({"publishing": "commit first"}, down) == [0]  # nothing resends
-        unanswered = [Crash("service", at=50)]
-        play = {"poll_ms": 200, "lookups_go_to": "service"}
-        run = self.start(play)[0].player.scenario.run(0, unanswered)
-        assert not playground.MISSIONS[4].done(Look(run, settings=play | {"publishing": "outbox"}))
