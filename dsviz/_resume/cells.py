@@ -6,9 +6,9 @@ import ast
 from collections.abc import Container, Sequence
 from typing import Any, NamedTuple
 
-from dsviz.grading._notebook.magics import python_of
+from dsviz.grading._notebook.magics import parsable, python_of
 from dsviz.grading._notebook.statements import statements
-from dsviz.web.needs import _Names, _parsable
+from dsviz.web.needs import _Names
 
 
 class CodeCell:
@@ -18,7 +18,7 @@ class CodeCell:
         self.place, self.data = place, data
         self.id: str = data["id"]
         self.source = "".join(data["source"])
-        self.python = _parsable(python_of(self.source))
+        self.python = parsable(python_of(self.source))
         self.parts = statements(self.python)
         names = _Names()
         names.visit(ast.parse(self.python))

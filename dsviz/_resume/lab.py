@@ -9,11 +9,11 @@ from typing import Any
 
 from dsviz._resume.cells import CodeCell, Kernel, UnclearError
 from dsviz.grading._notebook.check_records import output_metadata
+from dsviz.grading._notebook.magics import parsable
 from dsviz.grading._notebook.side_effects import with_side_effects
 from dsviz.grading._notebook.statements import Statement, statements
 from dsviz.grading.lab import lab_named
 from dsviz.grading.submission import Submission, grade_id, submitted
-from dsviz.web.needs import _parsable
 
 _FAILED = {"output_type": "error"}
 
@@ -53,7 +53,7 @@ def _text(one: Statement) -> str:
 
 def _code_of(submission: Submission) -> set[str]:
     sources = submission.code() | submission.cells
-    return {_text(one) for source in sources.values() for one in statements(_parsable(source))}
+    return {_text(one) for source in sources.values() for one in statements(parsable(source))}
 
 
 class _Choice:

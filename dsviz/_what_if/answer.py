@@ -60,6 +60,9 @@ def _of_checks(run: WhatIf) -> Iterator[Change]:
         if now.status == was.status == "violated":
             is_same = run.words.prose(was.sentence).startswith(text)
             rank, mark = Rank.SAME_DAMAGE if is_same else Rank.OTHER_DAMAGE, Mark.STILL_FAILS
+        elif _fails_anyway(run, number):
+            text = f"The original run also fails “{now.title}” if it goes on for as long."
+            rank, mark = Rank.OTHER_DAMAGE, Mark.STILL_FAILS
         elif now.status == "violated":
             rank, mark = Rank.DAMAGE, Mark.FAILS
         elif number in run.excuses:
@@ -75,6 +78,13 @@ def _of_checks(run: WhatIf) -> Iterator[Change]:
         if mark and now.check in run.notes.progress:
             rank = Rank.NO_PROGRESS
         yield Change(text, run.trace.duration, rank, check=number, mark=mark)
+
+
+def _fails_anyway(run: WhatIf, number: int) -> bool:
+    """Return whether the script fails a check of progress too, once it runs for as long."""
+    now = run.findings[number]
+    is_stuck = now.status == "violated" and now.check in run.notes.progress
+    return is_stuck and run.violates(number, run.baseline)
 
 
 def _of_users(run: WhatIf) -> list[Change]:

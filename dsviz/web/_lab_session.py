@@ -8,9 +8,9 @@ from types import ModuleType
 from typing import Any, NamedTuple
 
 from dsviz import lesson
-from dsviz.grading._notebook.magics import python_of
+from dsviz.grading._notebook.magics import parsable, python_of
 from dsviz.lesson._lab import _frontend
-from dsviz.web.needs import _parsable, needs
+from dsviz.web.needs import needs
 from dsviz.web.session import Output, Session
 
 
@@ -61,7 +61,7 @@ class LabSession(Session):
 
     def _needed_by(self, number: int) -> list[int]:
         place = [cell.number for cell in self._page].index(number)
-        *above, own = (_parsable(cell.source) for cell in self._page[: place + 1])
+        *above, own = (parsable(cell.source) for cell in self._page[: place + 1])
         # Listing the cells twice lets a method use a helper that is defined below its class.
         found = {index % place for index in needs([*above, *above, own])[-1]}
         return [self._page[index].number for index in sorted(found)]

@@ -4,13 +4,7 @@ from __future__ import annotations
 
 import ast
 import builtins
-import keyword
-import re
 from collections.abc import Sequence
-
-from dsviz.grading.syntax import NOT_PYTHON, tree
-
-_DEFINED = re.compile(r"^(?:class|def) +(\w+)|^(\w+) *=", re.MULTILINE)
 
 
 def needs(cells: Sequence[str]) -> list[list[int]]:
@@ -90,17 +84,3 @@ class _Names(ast.NodeVisitor):
 
 def _loops(generators: Sequence[ast.comprehension]) -> list[ast.AST]:
     return [part for one in generators for part in (one.iter, one.target, *one.ifs)]
-
-
-def _parsable(source: str) -> str:
-    """Return a cell or, if it has a syntax error, code that defines the names it was meant to."""
-    try:
-        tree(source)
-    except NOT_PYTHON:
-        names = map("".join, _DEFINED.findall(source))
-        return "\n".join(f"{name} = None" for name in names if _is_name(name))
-    return source
-
-
-def _is_name(word: str) -> bool:
-    return word.isidentifier() and not keyword.iskeyword(word)

@@ -9,6 +9,7 @@ from dsviz import Crash, DsvizError
 from dsviz.check.mission import Mission
 from dsviz.concepts import name_of
 from dsviz.content import lessons
+from dsviz.sim.faults import Corrupt
 from dsviz.widgets.kit.missions import Missions
 
 
@@ -105,3 +106,10 @@ def test_a_teachers_mission_needs_no_solution_and_a_wrong_one_loses_nothing():
     assert play.values["beat_ms"] == 50
     play.player.inject(Crash("a", at=5))
     assert missions.done == [True, False]
+
+
+def test_a_win_with_corrupted_messages_counts_but_qualifies_its_explanation():
+    play = opener("03-failover")()
+    Missions("mine", [Mission("Break it.", lambda seen: bool(seen.faults), "", "Because.")], play)
+    play.player.inject(Corrupt(0.3, "a", "c1"))
+    assert play.player._tasks["items"][0]["explanation"].startswith("Your run corrupts messages")

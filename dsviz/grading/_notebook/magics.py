@@ -8,6 +8,7 @@ still name the right one. Cells that are Python already need no IPython.
 from __future__ import annotations
 
 import ast
+import keyword
 import re
 from typing import Any
 
@@ -16,6 +17,7 @@ from dsviz.grading.syntax import NOT_PYTHON, tree
 #: Run their cell in the notebook's own namespace; what others are given defines nothing there.
 RUN_THEIR_CELL = {"capture", "prun", "time"}
 CELL_MAGIC = re.compile(r"\s*^%%(\w+).*\n?", re.MULTILINE)
+_DEFINED = re.compile(r"^(?:class|def) +(\w+)|^(\w+) *=", re.MULTILINE)
 SHELL = "get_ipython"
 
 
@@ -68,3 +70,15 @@ def _transformed(source: str) -> str:
 
 def _asks_the_notebook(node: ast.stmt) -> bool:
     return isinstance(node, ast.Expr) and ast.unparse(node).startswith(f"{SHELL}().")
+
+
+def parsable(source: str) -> str:
+    """Return a cell or, if it has a syntax error, code that defines the names it was meant to."""
+    if not _is_python(source):
+        names = map("".join, _DEFINED.findall(source))
+        return "\n".join(f"{name} = None" for name in names if _is_name(name))
+    return source
+
+
+def _is_name(word: str) -> bool:
+    return word.isidentifier() and not keyword.iskeyword(word)

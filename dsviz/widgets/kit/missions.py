@@ -9,9 +9,12 @@ from typing import Any
 from dsviz.answers import answer, keep
 from dsviz.check.mission import Look, Mission
 from dsviz.errors import DsvizError
+from dsviz.sim.faults import Corrupt
 from dsviz.widgets import _solutions
 from dsviz.widgets.controls import Playground
 from dsviz.widgets.kit.base import Kit, script
+
+_CORRUPTED = "Your run corrupts messages, which may be why it won. In a win without that: "
 
 
 class Missions(Kit):
@@ -29,6 +32,7 @@ class Missions(Kit):
         self._achieved: set[int] = set()
         self._errors: dict[int, str] = {}  # what predicates raised for the run shown now
         self.fresh: int | None = None  # the one achieved last, to be announced
+        self._corrupted: set[int] = set()  # won outside the model that the explanations assume
         self._solving: int | None = None  # whose solution is shown
         self._go_back: Callable[[], None] | None = None
         self._steps: dict[int, str] = {}  # of the solutions that were asked for
@@ -52,6 +56,7 @@ class Missions(Kit):
 
     def _item(self, number: int, done: bool) -> dict[str, Any]:
         mission = self.missions[number]
+        explanation = _CORRUPTED * (number in self._corrupted) + mission.explanation
         return {
             "text": self._text(number),
             "done": done,
@@ -59,7 +64,7 @@ class Missions(Kit):
             "hinted": not mission.hint or number in self.hinted,
             "solvable": self._is_solvable(mission),
             "steps": self._steps.get(number, ""),
-            "explanation": mission.explanation if done or number == self._solving else "",
+            "explanation": explanation if done or number == self._solving else "",
         }
 
     def _is_solvable(self, mission: Mission) -> bool:
@@ -111,6 +116,8 @@ class Missions(Kit):
                 continue
             if achieved:
                 self._achieved.add(number)
+                if mission.explanation and any(isinstance(f, Corrupt) for f in seen.faults):
+                    self._corrupted.add(number)
                 self.fresh = number
                 keep(self._name(number), True)
         if self.done != before or self._errors != errors:

@@ -24,7 +24,7 @@ export function placeCallouts(stage, callouts) {
   const covered = (box, others) => others.reduce((sum, other) => sum + overlap(box, other), 0);
   const edges = [0, 0.25, 0.5, 0.75, 1].flatMap((across) => [0, 0.5, 1].map((down) => ({ x: across * stage.width, y: down * stage.height })));
   for (const callout of callouts) {
-    const anchor = stage.spots[callout.node] ?? { x: 0, y: 0 };
+    const anchor = stage.spots[callout.near ?? callout.node] ?? { x: 0, y: 0 };
     const gaps = [7, 22, 40, 62, 90].map((gap) => stage.radius + gap);
     const brief = [callout.brief]; // used only if the whole text would hide a node or its name
     const layouts = [210, 140, 96].map((limit) => wrapped(callout.text, limit, CALLOUT_FONT));

@@ -74,7 +74,7 @@ function needsOf(stage, index) {
   const { run } = stage.player;
   const labels = run.statusBy[index]?.frames.map((frame) => frame?.label ?? "") ?? [""];
   const [heading] = longest(labels.map((label) => headingOf(run.nodes[index], label, stage.nameInside[index])), 1);
-  const states = longest(run.shownBy[index].v.slice(0, 300).map((text) => run.text(text)).filter(Boolean), 4);
+  const states = longest([...new Set(run.shownBy[index].v)].map((text) => run.text(text)).filter(Boolean), 4);
   const samples = [...states, "no power"].map((state) => [heading, ...state.split("\n")].filter(Boolean));
   const letters = (rows) => rows.join("").replace(/[ ·]/g, "").length;
   const needs = new Map();

@@ -140,7 +140,7 @@ export class Stage {
     const partitions = player.run.wallsAt(t).map((wall) => {
       const [smaller] = sidesOf(wall, this.names.length);
       const who = smaller.length > 3 ? `${smaller.length} nodes` : listed(smaller.map((i) => player.run.titles[i]));
-      return { node: -1, text: `partition: ${who} cut off`, brief: "partition", tone: "fault" };
+      return { node: -1, near: smaller[0], text: `partition: ${who} cut off`, brief: "partition", tone: "fault" };
     });
     const weather = player.run.linkFaults(t).filter(isWidespread).map((fault) => {
       const where = fault.src >= 0 ? "outgoing" : fault.dst >= 0 ? "incoming" : "every link";

@@ -1,0 +1,70 @@
+"""A stuck learner gets a hint, then a solution, and then wins by hand and is told why."""
+
+import pytest
+from browser_support import Watched, audit
+from lesson_code_support import code_cells
+from web_support import build_site, served
+
+from dsviz.concepts.failover.playground import MISSIONS
+from dsviz.web.needs import needs
+
+LESSON = "03-failover"
+
+
+@pytest.fixture(params=["jupyterlab", "web"])
+def playground(request, chromium, tmp_path):
+    if request.param == "jupyterlab":
+        cells = code_cells(LESSON)
+        sources, place = list(cells.values()), list(cells).index("missions-explore")
+        above = "\n".join(sources[n] for n in needs(sources)[place])
+        setup = f"{above}\nfrom dsviz.lesson import forget\nforget({LESSON!r});"
+        yield request.getfixturevalue("open_notebook")(
+            [setup, sources[place]], width=1366, height=768
+        )
+        return
+    build_site(tmp_path, f"course/{LESSON}")
+    with (
+        served(tmp_path) as site,
+        chromium.new_context(viewport={"width": 1366, "height": 768}) as context,
+    ):
+        context.set_default_timeout(90_000)
+        page = context.new_page()
+        page.goto(f"{site}/course/{LESSON}.html#cell-missions-explore")
+        page.locator("#cell-missions-explore").scroll_into_view_if_needed()
+        yield page.locator("#cell-missions-explore")
+
+
+def test_a_hint_a_solution_and_a_win(playground):
+    player, explanation = Watched(playground), MISSIONS[3].explanation
+    page = player.page = player.root.page
+    player.inspect(False)
+    tasks, timeout = player.root.locator(".ds-tasks"), playground.get_by_label("timeout, ms, typed")
+    tasks.get_by_role("button", name="Task 4").click()
+    assert player.button("Show a solution").count() == 0
+    player.button("hint").click()
+    player.button("Show a solution").click()
+    tasks.get_by_text("Nothing is ticked").wait_for()
+    assert explanation in tasks.inner_text()
+    assert timeout.input_value() == "600"
+    player.root.locator(".ds-chip").wait_for()
+    audit(page, ".ds-tasks", "a solution")
+
+    player.button("Back to my run").click()
+    player.root.locator(".ds-chip").wait_for(state="detached")
+    assert timeout.input_value() == "200"
+    assert playground.get_by_text("0 of 5 done").is_visible()
+    timeout.fill("600")
+    timeout.press("Enter")
+    playground.get_by_text("was 221 ms").wait_for()
+    player.node("a").click()
+    player.menu_item("Pause").click()
+    tasks.get_by_text("✓ Mission 4 done.").wait_for()
+    assert explanation in tasks.inner_text()
+    assert MISSIONS[3].text not in tasks.inner_text()
+    box, picture = tasks.bounding_box(), player.root.locator(".ds-body").bounding_box()
+    assert 0 <= box["y"] < box["y"] + box["height"] <= min(768, picture["y"] + 0.5)
+
+    player.button("Next mission").click()
+    assert MISSIONS[4].text in tasks.inner_text()
+    playground.get_by_role("button", name="Why it works for mission 4").click()
+    assert explanation in playground.locator(".dk-missions").inner_text()
