@@ -94,8 +94,8 @@ def refused_and_safe(seen: Look) -> bool:
 
 
 def there_twice(seen: Look) -> bool:
-    """A record is in the log twice."""
-    return seen.status("no record twice") == "violated"
+    """A record is in the log twice, even if a duplicated packet leaves the check undecided."""
+    return seen.status("no record twice") == "violated" or bool(twice(seen.trace))
 
 
 def last_one_standing(seen: Look) -> bool:
