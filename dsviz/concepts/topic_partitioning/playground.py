@@ -9,9 +9,9 @@ from typing import Any
 from dsviz.check.mission import Look, Mission
 from dsviz.concepts.topic_partitioning import checks, demos
 from dsviz.content._wording import playground_text
-from dsviz.sim.faults import Pause
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
 
 _TEXT = playground_text(__file__)
 
@@ -61,12 +61,28 @@ def _falls_behind(seen: Look) -> bool:
     return not seen.faults and max(lags) >= 20 and min(lags) <= 5
 
 
+def _grew_during_pause(trace: Trace) -> bool:
+    """Return whether a consumer was paused when the controller added the partitions."""
+    return any(
+        trace.nodes[str(pause.node)] == "consumer"
+        and not any(
+            end.seq > pause.seq
+            for what in ("resume", "crash")
+            for end in trace.select(what, node=pause.node, until=growth.time)
+        )
+        for growth in trace.select("timer", node="ctl")[:1]
+        for pause in trace.select("pause", until=growth.time)
+    )
+
+
 def _kept_order(seen: Look) -> bool:
-    grew = seen.settings["add"] > 0 and seen.settings["care"] == "barriers"
-    paused = any(isinstance(one, Pause) for one in seen.faults)
+    if not seen.settings["add"] or seen.settings["care"] != "barriers":
+        return False
+    if any(seen.trace.select(what, node="p") for what in ("pause", "crash")):
+        return False
     # Otherwise the order may be intact only because no record of a new partition was processed.
     passed = any(row.peer in ("c3", "c4") for row in seen.trace.select("deliver", kind="apply"))
-    return grew and paused and passed and seen.status("each key in order") == "ok"
+    return passed and _grew_during_pause(seen.trace) and seen.status("each key in order") == "ok"
 
 
 def overtaken(seen: Look) -> bool:
