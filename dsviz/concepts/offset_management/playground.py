@@ -8,7 +8,14 @@ from typing import Any
 
 from dsviz.check.mission import Look, Mission
 from dsviz.concepts.offset_management.cluster import BaseConsumer, Broker, _connected
-from dsviz.concepts.offset_management.demos import _delivered, _group, _unhandled, repeated, skipped
+from dsviz.concepts.offset_management.demos import (
+    _delivered,
+    _group,
+    _skips,
+    _unhandled,
+    repeated,
+    skipped,
+)
 from dsviz.content._wording import playground_text
 from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.scenario import Scenario
@@ -79,12 +86,13 @@ def _skips_exactly_one(seen: Look) -> bool:
 
 
 def _forgotten(seen: Look) -> bool:
-    return bool(_delivered(seen.trace, "reset")) and skipped(seen.trace) >= 10
+    resets = {offset for _, _, offset in _delivered(seen.trace, "reset")}
+    return sum(len(gone) for _, _, offset, gone in _skips(seen.trace) if offset in resets) >= 10
 
 
 def _survives(seen: Look) -> bool:
     busy = seen.settings["workers"] == 4 and seen.settings["slow_ms"] >= 200
-    crashed = any(isinstance(fault, Crash) for fault in seen.faults)
+    crashed = bool(seen.trace.select("crash", node="c"))
     return busy and crashed and _has_everything(seen) and 0 < repeated(seen.trace) <= 12
 
 
