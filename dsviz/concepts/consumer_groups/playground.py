@@ -14,6 +14,7 @@ from dsviz.concepts.consumer_groups.demos import Kind
 from dsviz.content._wording import playground_text
 from dsviz.sim.faults import Corrupt, Duplicate, Reorder
 from dsviz.sim.scenario import Scenario
+from dsviz.trace import Message
 
 _TEXT = playground_text(__file__)
 
@@ -104,13 +105,35 @@ def _two_owners(seen: Look) -> bool:
     return any(begin < end for spans in owners for (_, end, _), (begin, _, _) in pairwise(spans))
 
 
+def _assignments(seen: Look, until: float) -> list[Message]:
+    """Return the assignments that the coordinator had sent by this time, in order."""
+    events = seen.trace.select(("deliver", "drop", "flight"), kind="assign")
+    return [e.data for e in sorted(events, key=lambda e: e.sent_at) if e.sent_at <= until]
+
+
+def _was_replaced(seen: Look, msg: Message, partition: str, time: float) -> bool:
+    """Return whether a later generation had given the sender's partition to another biller."""
+    return any(
+        one.generation > msg.generation and one.dst != msg.src and partition in one.offsets
+        for one in _assignments(seen, time)
+    )
+
+
 def _goes_back(seen: Look) -> bool:
-    return seen.status("offsets never go back") == "violated"
+    stored: dict[str, int] = {}
+    for event in demos._accepted(seen.trace, "commit"):
+        lowered = [p for p, offset in event.data.offsets.items() if offset < stored.get(p, 0)]
+        if any(_was_replaced(seen, event.data, p, event.time) for p in lowered):
+            return True
+        stored.update(event.data.offsets)
+    return False
 
 
 def _fenced_zombie(seen: Look) -> bool:
-    fenced = any(e.data.src == "db" for e in seen.trace.select("deliver", kind="rejected"))
-    return fenced and _is_like_kafka(seen) and demos.damage(seen.trace) == "neither"
+    accepted = {e.seq for e in demos._accepted(seen.trace, "write")}
+    rejected = [e for e in seen.trace.select("deliver", kind="write") if e.seq not in accepted]
+    fenced = any(_was_replaced(seen, e.data, e.data.partition, e.sent_at) for e in rejected)
+    return fenced and demos.damage(seen.trace) == "neither"
 
 
 def _works_for_nothing(seen: Look) -> bool:
@@ -121,12 +144,17 @@ def _works_for_nothing(seen: Look) -> bool:
 
 
 def _standby_takes_over(seen: Look) -> bool:
-    crashes = [e.time for e in seen.trace.select("crash") if e.node not in ("coord", "db")]
-    if not crashes or seen.settings["consumers"] <= seen.settings["partitions"]:
+    if seen.settings["consumers"] <= seen.settings["partitions"]:
         return False
     records = demos.fetched(seen.trace)
-    since = max(crashes[0], 1000)  # a biller that is about to start its first batch is not idle
-    return {r.consumer for r in records} > {r.consumer for r in records if r.time < since}
+    for crash in seen.trace.select("crash"):
+        shares = {one.dst: one.offsets for one in _assignments(seen, crash.time)}
+        idle = {biller for biller, share in shares.items() if not share}
+        readers = (r.consumer for r in records if r.time > crash.time)
+        first = next((one for one in readers if one in idle or one == crash.node), None)
+        if shares.get(str(crash.node)) and first in idle:
+            return True
+    return False
 
 
 MISSIONS = (
