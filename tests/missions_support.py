@@ -42,7 +42,9 @@ def enter(play, solution):
 def assert_offered(player, fault):
     menus, trace = player._view["menus"], player.trace
     ((menu, entry),) = ((m, e) for m in menus for e in menus[m] if e["fault"] == fault["fault"])
-    assert 0 <= fault["at"] <= trace.duration
+    # The time axis leaves out a long rest at the end, as in `trim` of player_parts/view.js.
+    busy = max(run.columns["steps"]["t"][-1] for run in player._on_show)
+    assert 0 <= fault["at"] <= (1.05 * busy if busy < trace.duration / 2 else trace.duration)
     for field in entry["fields"]:
         assert field["name"] in fault or not field["required"]
     target = fault.keys() - {"fault", "at", *(field["name"] for field in entry["fields"])}

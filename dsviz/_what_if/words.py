@@ -37,7 +37,7 @@ _FAULT_NOUNS = {
     faults.BitRot: "the flipped bit of {nodes}",
     faults.ClockDrift: "the clock drift of {nodes}",
     faults.ClockSkew: "the clock jump of {nodes}",
-    faults.Partition: "the partition",
+    faults.Partition: "the network partition",
     faults.Cut: "the cut{link}",
     faults.Loss: "the packet loss{link}",
     faults.Delay: "the delay{link}",
