@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from itertools import dropwhile
 from string import ascii_uppercase
 from typing import Any
 
 from dsviz.check.mission import Look, Mission
+from dsviz.concepts.exactly_once.checks import _acknowledged, _outcome, _why_unread
 from dsviz.concepts.exactly_once.cluster import BaseProcessor, Input
-from dsviz.concepts.exactly_once.demos import Cluster, _no_gaps, duplicates, results
+from dsviz.concepts.exactly_once.demos import Cluster, duplicates, results
 from dsviz.content._wording import playground_text
 from dsviz.sim.faults import Corrupt, Crash, Fault, Pause
 from dsviz.sim.scenario import Scenario
@@ -73,14 +75,21 @@ def _two_results(seen: Look) -> bool:
 
 
 def _no_result(seen: Look) -> bool:
-    return _uses(seen, "offset first") and _no_gaps(seen.trace).status == "violated"
+    read = results(seen.trace)
+    return _uses(seen, "offset first") and any(
+        charge not in read and not _why_unread(seen.trace, charge.lower(), offset)
+        for offset, charge in enumerate(ascii_uppercase[:_CLICKS])
+    )
 
 
 def _blocked(seen: Look) -> bool:
     behind = len(results(seen.trace, "ru")) - len(results(seen.trace))
     # The last stable offset has to hold invoicing back, not a fault on the way to it.
-    missed = seen.trace.select(("drop", "queued"), node="rc")
-    return _uses(seen, "transaction") and behind > 10 and not missed
+    output = _acknowledged(seen.trace, "out")
+    writes = (event for event in output if event.data.kind == "produce")
+    unstable = dropwhile(lambda write: _outcome(write, output), writes)
+    held = {write.data.body.get("retry_of", write.data.id) for write in unstable}
+    return _uses(seen, "transaction") and min(behind, len(held)) > 10
 
 
 def _zombie(seen: Look) -> bool:
@@ -88,9 +97,9 @@ def _zombie(seen: Look) -> bool:
 
 
 def _fenced(seen: Look) -> bool:
-    paused = any(isinstance(fault, Pause) and fault.node == "p1" for fault in seen.faults)
-    fenced = any(seen.trace.select("deliver", node="p1", kind="fenced"))
-    return paused and fenced and results(seen.trace) == tuple(ascii_uppercase[:_CLICKS])
+    woke = min((e.time for e in seen.trace.select("resume", node="p1")), default=float("inf"))
+    fenced = any(e.time >= woke for e in seen.trace.select("deliver", node="p1", kind="fenced"))
+    return fenced and results(seen.trace) == tuple(ascii_uppercase[:_CLICKS])
 
 
 MISSIONS = (
