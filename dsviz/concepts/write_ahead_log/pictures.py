@@ -19,9 +19,11 @@ def transfer(source: str, target: str, amount: int, images: bool = False) -> Ent
     return Entry(f"{source}→{target} {amount}{' +img' * images}", "")
 
 
-def _record(data: bytes | None) -> Entry:
+def _record(data: bytes | str | None) -> Entry:
     if data is None:
         return Entry("deleted")
+    if isinstance(data, str):
+        return Entry(data)
     record = record_of(data)
     if record is None:
         return Entry("damaged")
@@ -30,7 +32,11 @@ def _record(data: bytes | None) -> Entry:
 
 def _log(row: str, files: Mapping[str, Any]) -> Log:
     segment, redo_point = files.get("root", (1, 0))
-    entries = [None] * redo_point + list(files.get(f"wal {segment}", ()))
+    entries: list[bytes | str | None] = [None] * redo_point
+    for data in files.get(f"wal {segment}", ()):
+        if record := record_of(data):  # a failed sync can leave a gap before it
+            entries += ["missing"] * (record.lsn - 1 - len(entries))
+        entries.append(data)
     markers = {"redo point": redo_point} if redo_point and row == "disk" else {}
     return Log(LOG, entries, _record, markers=markers, legend=_LEGEND, row=row)
 

@@ -81,7 +81,7 @@ def _batches_of_25(seen: Look) -> bool:
 def loses(seen: Look) -> bool:
     """The log is synced now and then, power is lost, acknowledged transfers are gone."""
     lost = seen.status("acked transfers survive") == "violated"
-    return seen.settings["commit"] == "interval" and lost and _any(seen, "PowerLoss")
+    return seen.settings["commit"] == "interval" and lost
 
 
 def kills_and_loses_nothing(seen: Look) -> bool:
@@ -101,7 +101,7 @@ def silent_loss(seen: Look) -> bool:
     """A failed sync is tried again, and what it lost is missing after a power loss."""
     lost = seen.status("acked transfers survive") == "violated"
     failed = _any(seen, "DiskFailure") and seen.settings["on_error"] == "retry"
-    return failed and lost and seen.settings["commit"] in ("group", "each")
+    return failed and lost and seen.settings["commit"] == "group"
 
 
 def _any(seen: Look, kind: str) -> bool:
