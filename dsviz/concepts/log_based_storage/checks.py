@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Any
 
 from dsviz.check.causes import _answer
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict, labeled
+from dsviz.concepts.log_based_storage._recovery import _final_values
 from dsviz.trace import Trace
 from dsviz.trace._history import History, Operation
 
@@ -26,8 +28,40 @@ def newest_value_counts(trace: Trace) -> Verdict:
             text = text.replace("a read at", f"a read from {trace._name(_INDEX)} at")
         return Verdict(name, "violated", text, read.return_ms, events, ids, tag=tag)
     if doubt := _doubt(trace):
-        return Verdict(name, "undecided", doubt)
+        return _unread_damage(name, trace) or Verdict(name, "undecided", doubt)
     return Verdict(name, "ok", "Every read returned the latest value.")
+
+
+def _unread_damage(name: str, trace: Trace) -> Verdict | None:
+    """Return a violation if the database has lost a change, although no read has shown that."""
+    lost = list(_lost_changes(trace))
+    if not lost:
+        return None
+    last, value = lost[0]
+    done = "deleted" if last.f == "delete" else f"set to {last.value}"
+    now = "has lost it" if value is None else f"has the old value {value}"
+    text = (
+        f"Key {last.key} was {done} at {last.return_ms:,.0f} ms, "
+        f"but the database {now}, and no restart can undo that."
+    )
+    if len(lost) > 1:
+        text += f" In all, {len(lost)} keys have lost their latest change."
+    ids = tuple(change.id for change, _ in lost)
+    tag = "a deleted value" if last.f == "delete" else "writes lost"
+    return Verdict(name, "violated", text, trace.duration, events_of(trace, last.id), ids, tag=tag)
+
+
+def _lost_changes(trace: Trace) -> Iterator[tuple[Operation, Any]]:
+    """Yield each acknowledged change that no restart brings back, with the value in its place."""
+    by_key = trace.history().by_key()
+    states = _final_values(trace, list(by_key))
+    for key, operations in by_key.items() if states else ():
+        changes = [op for op in operations if op.f in ("put", "delete") and op.status != "fail"]
+        if done := [op for op in changes if op.status == "ok"]:
+            last = max(done, key=lambda op: op.returned or 0)
+            possible = {op.value for op in changes if not _before(op, last)}
+            if all(state[key] not in possible for state in states):
+                yield last, states[0][key]
 
 
 def _lasting_errors(trace: Trace) -> Iterator[tuple[Operation, Operation | None]]:

@@ -8,6 +8,7 @@ from hashlib import blake2b
 from typing import Any, ClassVar, NamedTuple
 
 from dsviz.concepts.log_based_storage import pictures
+from dsviz.concepts.log_based_storage._recovery import _Replayable
 from dsviz.concepts.log_based_storage.checks import newest_value_counts
 from dsviz.sim.faults import Fault
 from dsviz.sim.network import Network
@@ -204,7 +205,8 @@ def stored(
         "s": store,
     }
     checks = (newest_value_counts,)
-    return Scenario(name, nodes, until, Network(1.0), tuple(faults), checks, sync_ms=2.0)
+    kind = _Replayable if isinstance(store, (BaseLog, BaseTree)) else Scenario
+    return kind(name, nodes, until, Network(1.0), tuple(faults), checks, sync_ms=2.0)
 
 
 class Storage(BaseTree):
