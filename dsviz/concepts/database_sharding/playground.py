@@ -62,7 +62,9 @@ class Setup:
 
 def no_fence_no_loss(seen: Look) -> bool:
     """Nobody is fenced off, the move is done, and nothing is lost."""
-    return not seen.settings["fence"] and _moved(seen) and not _lost(seen) and not seen.faults
+    reads = seen.trace.select("deliver", node="s2", kind="get")
+    intact = bool(reads) and seen.status("acked writes survive") == "ok"
+    return not seen.settings["fence"] and _moved(seen) and intact
 
 
 def lucky_no_more(seen: Look) -> bool:
@@ -80,8 +82,17 @@ def frozen_for_ever(seen: Look) -> bool:
 
 def died_and_done(seen: Look) -> bool:
     """The mover died on the way, and the bucket has arrived all the same."""
-    died = any(row.node == "mv" for row in seen.trace.select("crash"))
-    return died and seen.settings["fence"] and _moved(seen) and not _lost(seen)
+    copies, assigns = _sent(seen, "copy"), _sent(seen, "assign")
+    if not (seen.settings["fence"] and copies and assigns and _moved(seen)):
+        return False
+    crashes = seen.trace.select("crash", node="mv")
+    return any(min(copies) < crash.time <= min(assigns) for crash in crashes)
+
+
+def _sent(seen: Look, kind: str) -> list[float]:
+    """Return when the messages of this kind were sent, whether or not they arrived."""
+    events = seen.trace.select(("deliver", "drop", "flight"), kind=kind)
+    return [event.sent_at for event in events if event.sent_at is not None]
 
 
 def _lost(seen: Look) -> bool:
