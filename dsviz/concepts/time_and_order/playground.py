@@ -9,6 +9,7 @@ from typing import Any
 from dsviz.check.mission import Look, Mission
 from dsviz.concepts.time_and_order import checks, demos
 from dsviz.content._wording import playground_text
+from dsviz.sim.faults import ClockSkew
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
 
@@ -56,26 +57,32 @@ def _breaks(seen: Look, check: str, **settings: Any) -> bool:
     return settings.items() <= seen.settings.items() and seen.status(check) == "violated"
 
 
+def _reply_is_lower(seen: Look) -> bool:
+    # A tie violates causal order too, but the mission asks for a lower timestamp.
+    timestamps = {op.result for op in checks._stamped(seen.trace)}
+    return _breaks(seen, "causal order", clock="wall") and len(timestamps) > 1
+
+
+def _breaks_real_time(seen: Look, clock: str) -> bool:
+    # When Bob reads the question, the player has no verdict on real-time order.
+    chosen = seen.settings.get("clock") == clock
+    return chosen and checks.real_time_order(seen.trace).status == "violated"
+
+
 def _cheapest_safe_wait(seen: Look) -> bool:
     wanted = {"clock": "commit wait", "bob_learns_by": "phone"}
     wanted_ms = {"clock_error_ms": 80, "epsilon_ms": 80}
     chosen = (wanted | wanted_ms).items() <= seen.settings.items()
-    return chosen and seen.status("real-time order") == "ok"
+    only_skew = seen.faults == (ClockSkew("a", 80), ClockSkew("b", -80))
+    return chosen and only_skew and seen.status("real-time order") == "ok"
 
 
 MISSIONS = (
-    Mission(
-        **_TEXT["missions"]["1"], done=lambda seen: _breaks(seen, "causal order", clock="wall")
-    ),
-    Mission(
-        **_TEXT["missions"]["2"], done=lambda seen: _breaks(seen, "real-time order", clock="hybrid")
-    ),
+    Mission(**_TEXT["missions"]["1"], done=_reply_is_lower),
+    Mission(**_TEXT["missions"]["2"], done=lambda seen: _breaks_real_time(seen, "hybrid")),
     Mission(
         **_TEXT["missions"]["3"], done=lambda seen: _breaks(seen, "causal order", clock="Lamport")
     ),
-    Mission(
-        **_TEXT["missions"]["4"],
-        done=lambda seen: _breaks(seen, "real-time order", clock="commit wait"),
-    ),
+    Mission(**_TEXT["missions"]["4"], done=lambda seen: _breaks_real_time(seen, "commit wait")),
     Mission(**_TEXT["missions"]["5"], done=_cheapest_safe_wait),
 )
