@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import Any
 
 from dsviz.check.mission import Look, Mission
@@ -67,21 +68,31 @@ def _all_six_commit(seen: Look) -> bool:
 
 
 def _blocked_by_a_crash(seen: Look) -> bool:
-    crashed = {event.node for event in seen.trace.select("crash")}
+    crashes = seen.trace.select("crash")
+    # The database forgets its locks when it crashes, so look at each of its lives separately.
+    ends = [event.time for event in crashes if event.node == "db"]
+    lives = pairwise([0.0, *ends, seen.trace.duration])
+    return any(_blocked_between(seen, since, until) for since, until in lives)
+
+
+def _blocked_between(seen: Look, since: float, until: float) -> bool:
+    crashes = seen.trace.select("crash", since=since, until=until)
     replies = {e.data.re: e.data.kind for e in seen.trace.select(("deliver", "drop", "flight"))}
     locks = ("read", "write") if seen.settings["level"] == "two-phase locking" else ("write",)
     holders: set[str | None] = set()
-    waits = False
+    waiters: set[str | None] = set()
     # Only statements that reach the database count, because a lost write waits for no lock.
-    for event in seen.trace.select("deliver", node="db"):
+    for event in seen.trace.select("deliver", node="db", since=since, until=until):
         kind, reply = event.data.kind, replies.get(event.data.id)
         if kind == "commit" or reply == "fail":
             holders.discard(event.peer)
         elif reply and kind in locks:
             holders.add(event.peer)
-        elif not reply and kind == "write" and event.peer not in crashed:
-            waits |= seen.trace.duration - event.time >= _LOCK_WAIT_MS
-    return waits and "db" not in crashed and bool(holders & crashed)
+        elif not reply and kind == "write":
+            end = min((one.time for one in crashes if one.node == event.peer), default=until)
+            if end - event.time >= _LOCK_WAIT_MS:
+                waiters.add(event.peer)
+    return any(one.node in holders and waiters - {one.node} for one in crashes)
 
 
 MISSIONS = (
