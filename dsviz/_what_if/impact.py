@@ -160,7 +160,7 @@ class _Requests:
                 text = f"{self._request(first)} was carried out, but got no answer"
                 text += f" ({len(new) - 1} more got none)" if new[1:] else ""
             elif new[1:]:
-                text += f", as did {counted(len(new) - 1, 'other')}"
+                text += f", as did {counted(len(new) - 1, 'other request')}"
             at = self.end if len(self.now) > _CROWD or new[1:] else first.return_ms or self.end
             yield Change(sentence(text), at, Rank.FAILED, first)
         # Any other client has decided against a request, or needed fewer retries.
@@ -170,8 +170,10 @@ class _Requests:
         if unsent and len(self.now) < len(self.before):
             first, missing = unsent[0], len(self.before) - len(self.now)
             text = f"{self._request(first)} was never sent"
-            if missing > 1:
-                text = f"{missing:,} of {len(self.before):,} requests were never sent"
+            # Among identical requests, nothing tells which one is missing.
+            if missing > 1 or self._request(first) != self.words.request(first):
+                verb = "were" if missing > 1 else "was"
+                text = f"{missing:,} of {len(self.before):,} requests {verb} never sent"
             yield Change(sentence(text), self.end, Rank.FAILED)
 
     def _has_ended(self, op: Operation, status: str) -> bool:

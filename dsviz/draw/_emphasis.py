@@ -182,6 +182,7 @@ def marked_sections(
     down = {name for i, name in enumerate(names) if _down_since(data, i, t) is not None}
     for row in rows:
         is_own = row["label"] == row["node"] or row["label"] not in trace.nodes
+        is_own &= row["label"] not in ("disk", "page cache")  # these outlive the process
         row["bad"], row["down"] = _bad(row, offending), row["node"] in down and is_own
         row["pointed"] = _bad(row, [*cells, *((row["label"], text) for text in texts)])
     meant = [bool(row["bad"] or row["pointed"] or row["label"] in labels) for row in rows]

@@ -12,6 +12,7 @@ import { boundsOf } from "./zoom.js";
 
 const LABEL_PX = 90; // about what a row's label and the padding take
 const HEIGHTS = { padding: 20, section: 32, columns: 19, row: 31, marker: 16 }; // px, as in the style sheet
+const OUTLIVES_PROCESS = ["disk", "page cache"]; // as in draw/_emphasis.py
 const WRAPPING = ["queue", "ownership", "levels"]; // views whose cells need not line up in columns
 const GROUP_COLOURS = ["blue", "purple", "teal", "green", "amber"]; // KIND_COLOURS in theme.py
 
@@ -120,7 +121,8 @@ export class DataPanel {
     const header = () => h("div", { class: "ds-data-row", role: "row" }, h("span", { role: "cell" }), ...columns.map((name) => h("span", { class: "ds-column", role: "columnheader" }, name)));
     const lines = (drawn ? [] : rows).map((row, i) => {
       const isOwn = row.label === row.node || !run.names.includes(row.label); // a row can be named after a client
-      const down = isOwn ? run.outage(run.names.indexOf(row.node), t) : "";
+      const outage = isOwn ? run.outage(run.names.indexOf(row.node), t) : "";
+      const down = outage === "down" && OUTLIVES_PROCESS.includes(row.label) ? "" : outage;
       const repeated = rows[i - 1]?.label === row.label;
       return [`${i} ${down} ${repeated} ${JSON.stringify(row)}`, () => dataRow(inRow(run, row), down, repeated, WRAPPING.includes(kind))];
     });

@@ -23,7 +23,7 @@ export class Story {
     const whatIf = looking ? view.tabs.find((tab) => tab.number === looking).name : "";
     const hidden = view.untrue && !looking ? `${view.untrue} ${view.untrue > 1 ? "stops are" : "stop is"} hidden, because this code runs differently` : "";
     const steps = this.player.live && this.player.result.answer && !view.explained?.[this.player.active] && view.stops?.[0]?.length && !guide.target(1);
-    write(this.place, [whatIf, steps ? "Explain adds steps for this run" : guide.place, hidden].filter(Boolean).map((part) => ` · ${part}`).join(""));
+    write(this.place, [whatIf, steps ? "Explain adds stops" : guide.place, hidden].filter(Boolean).map((part) => ` · ${part}`).join(""));
     this.box.classList.toggle("ds-narrated", guide.speaks);
   }
 }

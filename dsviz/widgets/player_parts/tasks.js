@@ -72,7 +72,7 @@ export class Tasks {
     const unread = won.find((i) => i !== chosen && this.items[i].explanation);
     const headline = explanation ? `✓ Mission ${chosen + 1} done. ` : next < 0 ? "✓ All done. " : "✓ Done: ";
     const lines = [explanation && !won.includes(chosen) && line(text), line(h("b", { class: "ds-news" }, headline), explanation || text)];
-    if (unread !== undefined) return [lines, button(`You also won ${unread + 1}`, () => this.turn(unread))];
+    if (unread !== undefined) return [lines, button(`Also won: mission ${unread + 1}`, () => this.turn(unread))];
     return [lines, next >= 0 && button(explanation ? "Next mission" : "Next task", () => this.turn(next))];
   }
 
