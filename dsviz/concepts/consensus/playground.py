@@ -12,7 +12,6 @@ from dsviz.check.linearizability import linearizable
 from dsviz.check.mission import Look, Mission
 from dsviz.concepts.consensus import demos
 from dsviz.content._wording import playground_text
-from dsviz.sim.faults import Cut
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
@@ -98,8 +97,8 @@ def third_leader(seen: Look) -> bool:
 
 
 def old_read(seen: Look) -> bool:
-    """A client read an old value."""
-    return seen.status("linearizable") == "violated"
+    """A client read an old value, with local reads."""
+    return seen.settings["reads"] == "local" and seen.status("linearizable") == "violated"
 
 
 def nobody_wins(seen: Look) -> bool:
@@ -108,22 +107,17 @@ def nobody_wins(seen: Look) -> bool:
 
 
 def deaf_leader(seen: Look) -> bool:
-    """Messages got lost in one direction only, and the same leader stayed, of no use."""
-    cuts = bool(seen.faults) and all(isinstance(fault, Cut) for fault in seen.faults)
-    stands = seen.status("everything ends after the faults") == "violated"
+    """Every server kept running and the same leader stayed, but it could not commit a write."""
+    stopped = any(event.node in demos.FIVE for event in seen.trace.select(["crash", "pause"]))
     stays = len(demos.leaders(seen.trace)) == 1 and bool(demos._lasting_leader(seen.trace))
-    return cuts and stays and (stands or _writes_stall(seen.trace))
+    return not stopped and stays and _writes_stall(seen.trace)
 
 
 def _writes_stall(trace: Trace) -> bool:
-    """Return whether writes stop for want of a majority, and not just of a client's link."""
-
-    def lacks_majority(since: float) -> bool:
-        replies = trace.select("deliver", kind="append_reply", since=since, until=since + _STALL_MS)
-        return since + _STALL_MS <= _DURATION_MS and len({event.peer for event in replies}) < 2
-
-    writes = (op for op in trace.history() if op.f == "write" and op.status == "info")
-    return any(lacks_majority(op.call_ms or 0.0) for op in writes)
+    """Return whether a write waited at a server, and not just on a client's link."""
+    answered = {e.data.re: e.sent_at for e in trace.select(["deliver", "drop", "flight"])}
+    writes = trace.select("deliver", kind="write")
+    return any(answered.get(e.data.id, trace.duration) - e.time >= _STALL_MS for e in writes)
 
 
 MISSIONS = (
