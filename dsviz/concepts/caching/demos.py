@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from copy import deepcopy
+from copy import copy, deepcopy
 from dataclasses import replace
 from functools import partial
 from random import Random
@@ -34,10 +34,12 @@ def cache_view(node: Node) -> Table:
 
 
 def database_view(node: Node) -> list[Table | Queue]:
-    """Return the price of tea, and the queries that the database has yet to answer."""
+    """Return the prices that users read, and the queries that the database has yet to answer."""
     waiting = [msg.key for msg in getattr(node, "line", ())]
-    price = node.disk.read("tea", default="$10")
-    return [Table("Database", {"tea": price}), Queue("Queries", waiting)]
+    prices = {"tea": node.disk.read("tea", default="$10")}
+    if products := getattr(node, "_products", ""):
+        prices = {products: "$10 each"}  # no workload changes these
+    return [Table("Database", prices), Queue("Queries", waiting)]
 
 
 def _shop(
@@ -90,6 +92,8 @@ def cold_start(app: Node, cache: Node, db: Node) -> Scenario:
     keys, random = [f"p{n}" for n in range(100)], Random(1)
     warm_up = [(12.0 * n, key) for n, key in enumerate(keys)]
     traffic = [(at, keys[int(random.random() * 100)]) for at in range(1250, 5000, 4)]
+    db = copy(db)
+    vars(db)["_products"] = f"{keys[0]} to {keys[-1]}"  # for `database_view`
     shop = _shop("A restart", {"users": _users([*warm_up, *traffic])}, app, cache, db, 5000)
     faults = Crash("cache", at=2000), Restart("cache", at=2010)
     return replace(shop, faults=faults, _views=partial(_views.query_results, since=2010))

@@ -77,6 +77,17 @@ def test_a_cold_cache_recovers_only_with_load_shedding(code):
     assert all(ratio > 90 for at, ratio in ratios.items() if at >= 4000)
 
 
+def test_the_database_shows_the_other_products_only_where_users_read_them(code):
+    nodes = code.TimeoutApp(), code.Cache(), code.Database()
+    cold, tea = (
+        repr(replace(shop(*nodes), duration=100, faults=()).run(1, views=True).views)
+        for shop in (demos.cold_start, demos.price_change)
+    )
+    assert "p0 to p99" in cold
+    assert "tea" in tea
+    assert "p0 to p99" not in tea
+
+
 def test_each_point_of_hit_ratio_costs_more_memory():
     at_10, at_20, at_50, at_100 = run_cell("23-caching", "law-plot").by_size.values()
     assert at_20 == pytest.approx(46, abs=3)
