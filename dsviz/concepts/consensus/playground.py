@@ -115,9 +115,14 @@ def deaf_leader(seen: Look) -> bool:
 
 def _writes_stall(trace: Trace) -> bool:
     """Return whether a write waited at a server, and not just on a client's link."""
-    answered = {e.data.re: e.sent_at for e in trace.select(["deliver", "drop", "flight"])}
-    writes = trace.select("deliver", kind="write")
-    return any(answered.get(e.data.id, trace.duration) - e.time >= _STALL_MS for e in writes)
+    replies = [e for e in trace.select(["deliver", "drop", "flight"]) if e.data.re is not None]
+    for write in trace.select("deliver", kind="write"):
+        back = (e for e in replies if (e.peer, e.node) == (write.node, write.peer))
+        # Committing a later request, such as a retry, commits this one too.
+        answered = (e.sent_at for e in back if e.data.re >= write.data.id)
+        if min(answered, default=trace.duration) - write.time >= _STALL_MS:
+            return True
+    return False
 
 
 MISSIONS = (
