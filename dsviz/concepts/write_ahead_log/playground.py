@@ -87,7 +87,7 @@ def loses(seen: Look) -> bool:
 def kills_and_loses_nothing(seen: Look) -> bool:
     """The log is never synced, the process is killed and comes back, and nothing is lost."""
     whole = seen.status("acked transfers survive") == "ok"
-    back = _any(seen, "Restart") and seen.trace.history()[-1].status == "ok"
+    back = _any(seen, "Restart") and any(op.status == "ok" for op in seen.trace.history()[-1:])
     return seen.settings["commit"] == "never" and _any(seen, "Crash") and back and whole
 
 

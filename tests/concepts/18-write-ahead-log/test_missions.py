@@ -31,6 +31,7 @@ class TestMissions(MissionTests):
         (5, {"on_error": "retry"}, FAILED_SYNC),
     )
     misses = (
+        (2, {"commit": "never"}, [Crash("c", at=0), Crash("db", at=360), BACK]),
         (1, {"commit": "interval"}, [PowerLoss("db", at=360)]),
         (2, {"commit": "never"}, [Crash("db", at=360)]),
         (4, {"commit": "no log"}, [PowerLoss("db", at=320)]),
