@@ -1,6 +1,7 @@
 """Continue runs what a cell needs and nothing else, and in a lab what the grader would choose."""
 
 import json
+import re
 
 import pytest
 from labtools import ROOT
@@ -128,3 +129,23 @@ def test_an_answer_brings_what_its_check_needs_but_not_the_check():
 def test_given_code_does_not_need_the_later_step_that_it_mentions():
     path = ROOT / "labs/16-consumer-groups/16-consumer-groups.ipynb"
     assert plan(json.loads(path.read_bytes()), "check-process").cells[-1:] == ["check-process"]
+
+
+def test_the_extension_recognizes_every_stored_widget_of_the_course():
+    script = (ROOT / "dsviz/labextension/lib/saved_views.js").read_text(encoding="utf-8")
+    player, call = re.findall(r"const (?:PLAYER|MAKES_WIDGET) = /(.*)/;", script)
+    others = set()
+    for path in (ROOT / "course").glob("**/*.ipynb"):
+        for one in json.loads(path.read_bytes())["cells"]:
+            source, shown = (
+                "".join(one["source"]),
+                [o.get("data", {}) for o in one.get("outputs", ())],
+            )
+            has_player = any(
+                re.match(player, "".join(data.get("text/plain", ""))) for data in shown
+            )
+            if any("text/html" in data for data in shown) and not (
+                has_player or re.search(call, source)
+            ):
+                others.add(source.splitlines()[-1].partition("(")[0])
+    assert others == set()

@@ -56,6 +56,7 @@ def tidy(notebook: nbformat.NotebookNode) -> None:
     for number, cell in enumerate(c for c in notebook.cells if c.cell_type == "code"):
         cell.execution_count = number + 1
         cell.metadata.pop("execution", None)
+        cell.metadata.pop("dsviz_bookmark", None)  # the author's own grade or incident
         cell.outputs = _joined([out for out in map(_tidied, cell.outputs) if out is not None])
         if stored.OF_ONE_MACHINE in cell.source:
             cell.outputs = []

@@ -110,7 +110,10 @@ export class SavedState {
     clearTimeout(this.#snapshotTimer);
     this.#snapshotTimer = setTimeout(async () => {
       const { state } = await this.#manager.get_state({ drop_defaults: true });
-      if (!this.#context.isDisposed) this.#write(this.#merge(state));
+      if (this.#context.isDisposed) return;
+      this.#merge(state);
+      // A save that finds no live widget may leave the old state as it is.
+      if (this.#context.model.getMetadata("widgets")) this.#write(this.#states);
     });
   }
 

@@ -5,8 +5,8 @@ import { WIDGET_VIEW, interceptWidgets } from "./internals.js";
 
 // Plain text comes last, and folded, because it can reveal answers.
 const STILLS = ["image/png", "text/html", "text/plain"];
-const PLAYER = /^(Player\(|Playground )/;
-const ASKS_TO_RUN = /\brun (the|this) cell\b/i;
+const PLAYER = /^(Player\(|Playground |Phase diagram)/;
+const MAKES_WIDGET = /\b(predict|reveal|quiz|interview(_round)?|practice|adversary|next_step|concept_map|glossary|interleaving|console|run_book|on_call(_terminal)?)\(/;
 
 const outputsOf = ({ outputs }) => Array.from({ length: outputs?.length ?? 0 }, (_, index) => outputs.get(index));
 const isRich = ({ type }) => type === "display_data" || type === "execute_result";
@@ -78,19 +78,19 @@ export class SavedViews {
     return [...(this.#panel.model?.cells ?? [])].find((cell) => outputsOf(cell).some(shows));
   }
 
-  #isSaved(output) {
-    const view = output.data[WIDGET_VIEW];
-    if (view) return this.#models.has(view.model_id) && !this.#models.get(view.model_id)?.comm_live;
-    // The course's notebooks come with stills in place of their widgets.
-    return isPlayer(output) || ASKS_TO_RUN.test(output.data["text/html"]);
+  #isSaved({ data }) {
+    const id = data[WIDGET_VIEW].model_id;
+    return this.#models.has(id) && !this.#models.get(id)?.comm_live;
   }
 
   /** Why a cell offers Continue, if it does. */
   #reasonOf(cell, above) {
     const outputs = outputsOf(cell);
-    const saved = outputs.filter((output) => this.#isSaved(output));
-    if (saved.some(({ data }) => data[WIDGET_VIEW])) return saved.some(isPlayer) ? "player" : "saved";
-    if (saved.length) return "new";
+    const widgets = outputs.filter(({ data }) => data[WIDGET_VIEW]);
+    if (widgets.some((output) => this.#isSaved(output))) return widgets.some(isPlayer) ? "player" : "saved";
+    // The course's notebooks come with stills in place of their widgets.
+    const isStill = (output) => isPlayer(output) || (output.data["text/html"] && MAKES_WIDGET.test(cell.sharedModel.getSource()));
+    if (!widgets.length && outputs.some(isStill)) return "new";
     // After Continue, the next cell may well need one that was skipped.
     const error = outputs.find(({ type }) => type === "error")?.toJSON();
     const name = error?.ename === "NameError" && error.evalue.match(/^name '(\w+)'/)?.[1];
