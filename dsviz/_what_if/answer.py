@@ -39,9 +39,7 @@ def answer_of(run: WhatIf) -> Answer:
     limit = _explaining_limit(run, changes)
     down = sorted(still_down(run.trace))
     restartable = _restartable(run, changes)
-    is_down = (
-        f"{run.words.nodes(down)} {'are' if down[1:] else 'is'} down at the end" if down else ""
-    )
+    is_down = f"{run.words.nodes(down)} {'end' if down[1:] else 'ends'} up down" if down else ""
     which = run.words.nodes(restartable) if restartable and restartable != down else ""
     which = f"{len(restartable)} nodes" if which and restartable[1:] else which
     room = MOST_WORDS - _BUTTON_WORDS - _RESTART_WORDS * bool(restartable)

@@ -156,7 +156,7 @@ def test_three_days(tab):
     lesson.page.wait_for_timeout(2500)
     assert cell.locator(".ds-player").bounding_box()["y"] == pytest.approx(top, abs=10)
     crash(cell, "b")
-    expect(cell).to_contain_text("West is down at the end")
+    expect(cell).to_contain_text("West ends up down")
     expect(lesson.resume("quiz").locator(".jp-OutputPrompt")).to_have_text("[5]:")
     lesson.leave()
 
@@ -213,7 +213,7 @@ def test_a_notebook_saved_by_0_7_0_shows_pictures_and_no_stale_count(tab, has_st
     assert "Error displaying" not in text
     assert "0 of" not in text
     crash(notebook.resume("player"), "leader")
-    expect(notebook.cell("player")).to_contain_text("is down at the end")
+    expect(notebook.cell("player")).to_contain_text("ends up down")
 
 
 def test_a_restart_keeps_unsaved_pictures_and_the_incident(tab):
@@ -224,13 +224,13 @@ def test_a_restart_keeps_unsaved_pictures_and_the_incident(tab):
     notebook.wait_for_file(code)
     notebook.run("player")
     crash(notebook.cell("player"), "leader")
-    expect(notebook.cell("player")).to_contain_text("is down at the end")
+    expect(notebook.cell("player")).to_contain_text("ends up down")
     assert notebook.page.locator(".ds-saved").count() == 0
     restart_kernel(notebook.page)
     expect(notebook.cell("player")).to_contain_text("starts afresh")
     notebook.leave()
     notebook.open()
-    expect(notebook.cell("player")).to_contain_text("is down at the end")
+    expect(notebook.cell("player")).to_contain_text("ends up down")
     notebook.js("await sessionContext.shutdown()")  # Continue then has to start a kernel
     expect(notebook.resume("pager")).to_contain_text(code)
     notebook.cell("pager").get_by_role("button", name="All pages").click()
@@ -304,7 +304,7 @@ def test_a_widget_that_loads_slowly_still_hears_python(tab, is_frozen):
     notebook.run(*SMALL)
     expect(notebook.cell("quiz")).to_contain_text("1 of")
     crash(notebook.cell("player"), "leader")
-    expect(notebook.cell("player")).to_contain_text("is down at the end")
+    expect(notebook.cell("player")).to_contain_text("ends up down")
     assert bool(notebook.page.evaluate("window.requests")) == is_frozen
 
 

@@ -86,7 +86,7 @@ def test_running_a_cell_again_does_not_grow_the_notebook(open_notebook, lab, tmp
         player = page.get_by_label(f"Player: {title}")
         player.locator(".ds-node[data-node='leader']").click()
         player.locator(".ds-menu").get_by_role("button", name="Crash").click()
-        player.get_by_text("is down at the end").wait_for()
+        player.get_by_text("ends up down").wait_for()
     page.evaluate("jupyterapp.shell.currentWidget.sessionContext.shutdown()")
     page.goto(lab.address(name))
     for title in ("Nested", "Held"):

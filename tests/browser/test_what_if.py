@@ -37,7 +37,7 @@ def test_one_click_tells_the_story_of_a_crash(watch):
 def test_one_click_restarts_the_node_that_progress_needs(watch):
     player = watch(KAFKA, inspect=False)
     crash(player, "c")
-    player.wait_for_text("The consumer is down at the end.")
+    player.wait_for_text("The consumer ends up down.")
     player.button("Restart at 530 ms").click()
     player.wait_for_text("No check fails")
     assert player.time == 530 < player.duration
@@ -49,7 +49,7 @@ def test_the_answer_is_short_and_its_details_take_no_room_from_the_picture(watch
     height = picture.bounding_box()["height"]
     for node in ("b1", "b2", "b3"):
         crash(player, node)
-    player.wait_for_text("Broker 1, broker 2 and broker 3 are down at the end.")
+    player.wait_for_text("Broker 1, broker 2 and broker 3 end up down.")
     player.wait_for_text("Restart at")
     assert len(player.root.locator(".ds-result").inner_text().split()) <= 40
     player.wait_for_text("The run continued for", gone=True)

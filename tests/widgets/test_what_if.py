@@ -166,7 +166,7 @@ def test_the_offered_python_and_the_link_reproduce_the_run(lesson, script):
 def test_a_node_that_is_still_down_is_restarted_with_one_click(lesson):
     player = what_if(lesson(), Crash("b", at=30))
     assert player.verdicts[0].status == "undecided"
-    assert answer(player)["down"] == "West is down at the end."
+    assert answer(player)["down"] == "West ends up down."
     assert "The run continued for 140 ms after the last fault." in details(player)
     assert lead(player)["mark"] == "No verdict yet"
     assert offer(player) == "Restart at 170 ms"
@@ -312,7 +312,7 @@ def test_a_repair_is_promised_only_for_one_tested_fault(lesson):
 
 def test_a_restart_that_changes_nothing_is_not_offered(lesson):
     player = what_if(lesson(), Crash("a", at=12))
-    assert (answer(player)["down"], offer(player)) == ("East is down at the end.", "")
+    assert (answer(player)["down"], offer(player)) == ("East ends up down.", "")
 
 
 def test_a_restart_that_reveals_a_loss_is_offered(lesson):

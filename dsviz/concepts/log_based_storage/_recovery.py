@@ -36,7 +36,7 @@ def _final_values(trace: Trace, keys: Sequence[str]) -> list[dict[str, Any]]:
     try:
         running = [_values(slot.node, keys)] if slot.up else []
         replay.crash(_STORE)
-        faults = (PowerLoss((_STORE,), at=1), Restart(_STORE, at=2))
+        faults: list[Any] = [PowerLoss((_STORE,), at=1), Restart(_STORE, at=2)]
         restart = Kernel({_STORE: made.nodes[_STORE]}, made.network, trace.seed, faults, 0.0)
         restart.slots[_STORE].disk._durable = dict(slot.disk._files)  # for its second boot
         restart.run(3.0)
