@@ -83,4 +83,6 @@ def _fault(fault: Mapping[str, Any], cast: Mapping[str, Any]) -> str:
         for field in entry["fields"]
         if field["name"] in fault
     )
-    return " ".join([f"At {fault['at']:,g} ms: {where} › {label}", *numbers]) + "."
+    is_cleared = any(one["default"] and one["name"] not in fault for one in entry["fields"])
+    end = ", with the duration left empty." if is_cleared else "."
+    return " ".join([f"At {fault['at']:,g} ms: {where} › {label}", *numbers]) + end

@@ -39,6 +39,7 @@ def test_a_hint_a_solution_and_a_win(playground):
     page = player.page = player.root.page
     player.inspect(False)
     tasks, timeout = player.root.locator(".ds-tasks"), playground.get_by_label("timeout, ms, typed")
+    assert "asks East to write “x1”" in player.caption
     tasks.get_by_role("button", name="Task 4").click()
     assert player.button("Show a solution").count() == 0
     player.button("hint").click()
@@ -68,3 +69,10 @@ def test_a_hint_a_solution_and_a_win(playground):
     assert MISSIONS[4].text in tasks.inner_text()
     playground.get_by_role("button", name="Why it works for mission 4").click()
     assert explanation in playground.locator(".dk-missions").inner_text()
+
+    # East's id is "a", which is also how this sentence begins.
+    player.scrub(1000)
+    player.node("a").click()
+    player.menu_item("Partition").click()
+    player.root.locator(".ds-caption", has_text="partition separates").wait_for()
+    assert player.root.locator(".ds-caption").inner_text().startswith("A network partition")

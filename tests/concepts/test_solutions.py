@@ -10,6 +10,7 @@ from dsviz.check.mission import Mission
 from dsviz.concepts import name_of
 from dsviz.content import lessons
 from dsviz.sim.faults import Corrupt
+from dsviz.widgets._solutions import describe
 from dsviz.widgets.kit.missions import Missions
 
 
@@ -113,3 +114,9 @@ def test_a_win_with_corrupted_messages_counts_but_qualifies_its_explanation():
     Missions("mine", [Mission("Break it.", lambda seen: bool(seen.faults), "", "Because.")], play)
     play.player.inject(Corrupt(0.3, "a", "c1"))
     assert play.player._tasks["items"][0]["explanation"].startswith("Your run corrupts messages")
+
+
+def test_a_solution_says_when_the_menus_suggested_duration_has_to_be_cleared():
+    play, link = start()[0], {"src": "a", "dst": "b", "at": 5}
+    assert "left empty" in describe(play, {"faults": [link | {"fault": "Cut"}]})
+    assert "left empty" not in describe(play, {"faults": [link | {"fault": "Delay", "ms": 9}]})

@@ -80,7 +80,7 @@ def _saves(trace: Trace) -> dict[str, list[Event]]:
     return found
 
 
-@labeled("snapshot is consistent")
+@labeled("snapshot adds up")
 def snapshot_is_whole(trace: Trace) -> Verdict:
     """Judge: the snapshot of all accounts holds as much money as there is."""
     name, parts = "the snapshot is whole", snapshot(trace)
