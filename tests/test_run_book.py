@@ -3,7 +3,7 @@
 import pytest
 
 from dsviz import answers
-from dsviz.content import concepts, dives, incident
+from dsviz.content import concepts, dives
 from dsviz.errors import DsvizError
 from dsviz.lesson import run_book
 from dsviz.widgets.kit.map import ConceptMap
@@ -69,11 +69,3 @@ def test_saving_an_entry_fills_in_its_result_and_no_other():
     own, other = (run_book(name, lost="Nothing.") for name in (NAME, NAME.replace("G1", "G2")))
     run_book(NAME).commit(["A crash"])
     assert [one._view["written"][0] for one in (own, other)] == ["A crash", ""]
-
-
-def test_a_game_days_charts_have_whole_intervals():
-    """A shorter last interval would show a peak or a dip that the load does not have."""
-    for slug in dives():
-        for number in range(1, 6):
-            about = incident(f"{slug}/G{number}")
-            assert (about.shown[1] - about.shown[0]) % about.step == 0

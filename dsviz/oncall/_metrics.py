@@ -78,6 +78,8 @@ class Metrics:
     def _from_events(self, observed: Sequence[Observation]) -> dict[str, Series]:
         rates: dict[str, list[float]] = defaultdict(lambda: [0.0] * self._count)
         samples: dict[str, dict[int, list[float]]] = defaultdict(lambda: defaultdict(list))
+        # The last rate covers a whole step too, or a steady load could end in a peak or a dip.
+        last = min(self._step, self._ends[-1] - self._since)
         operations = {one.name for one in observed if one.what == "invoke"}
         for one in observed:
             if not self._since <= one.time < self._ends[-1]:  # no interval includes its end
@@ -85,7 +87,10 @@ class Metrics:
             index = self._index(one.time)
             counted, sampled = _measured(one, len(operations) > 1)
             for name in counted:
-                rates[name][index] += 1000 / (self._ends[index] - self._since - index * self._step)
+                if index < self._count - 1:
+                    rates[name][index] += 1000 / self._step
+                if one.time >= self._ends[-1] - last:
+                    rates[name][-1] += 1000 / last
             for name, value in sampled.items():
                 samples[name][index].append(value)
         found: dict[str, Series] = {}

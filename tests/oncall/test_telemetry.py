@@ -154,6 +154,7 @@ def test_each_line_of_a_system_has_a_level_and_a_known_event():
             assert all(one.text.split(" ")[0] in ("", *_logs.LEVELS) for one in among), among
 
 
-def test_a_constant_load_has_no_peak_where_the_period_ends_on_a_request():
-    telemetry = _telemetry.Telemetry(shop().run(0), 10, 510, step=100)
+@pytest.mark.parametrize("until", [510, 430])
+def test_a_constant_load_has_no_peak_wherever_the_period_ends(until):
+    telemetry = _telemetry.Telemetry(shop().run(0), 10, until, step=100)
     assert telemetry._metrics.series["app"]["requests/s"] == [10] * 5

@@ -155,4 +155,4 @@ def test_what_a_menu_lets_one_leave_empty_may_be_left_out(player):
             places = {name: place for name, place in where[target].items() if name in known}
             fault = {"fault": entry["fault"], "at": 30} | places | needed
             assert click(player, do="inject", fault=fault) == "", entry
-    assert left_out == {"Slow", "Cut", "Partition"}
+    assert left_out == {"Slow", "Cut", "Partition", "Delay", "Loss"}

@@ -8,8 +8,7 @@ from hashlib import blake2b
 from typing import Any, ClassVar, NamedTuple
 
 from dsviz.concepts.log_based_storage import pictures
-from dsviz.concepts.log_based_storage._recovery import _Replayable
-from dsviz.concepts.log_based_storage.checks import newest_value_counts
+from dsviz.concepts.log_based_storage.checks import _Replayable, newest_value_counts
 from dsviz.sim.faults import Fault
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
