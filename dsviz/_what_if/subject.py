@@ -159,7 +159,9 @@ class Subject:
         server = answer.peer if answer else None
         if is_read(op):
             by = f" from {words.node(server)}" if server else ""
-            text = f"{words.request(op)} returns {words.value(op.result)}{by}"
+            label = words.label(answer.data) if answer else ""
+            result = f"“{label}”" if label else words.value(op.result)
+            text = f"{words.request(op)} returns {result}{by}"
             yield Moment(op.return_ms, "Answer", sentence(text), (op.process, server))
             return
         by = f" by {words.node(server)}" if server else ""

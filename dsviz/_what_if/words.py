@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from dsviz._what_if.notes import Notes
-from dsviz.draw.labels import message_label, short
+from dsviz.draw.labels import _filled, message_label, short
 from dsviz.draw.text import joined
 from dsviz.sim import faults
 from dsviz.sim.scenario import Scenario
@@ -83,6 +83,7 @@ class Words:
         nouns = {id: {"name": f"the {id}"} for id in scenario.nodes if _COMMON_NOUN.fullmatch(id)}
         nouns |= {id: {"name": name} for id, name in _ABBREVIATIONS.items() if id in scenario.nodes}
         self._cast = scenario._cast
+        self._labels = scenario._labels.get("messages", {})
         self._phrases = nouns | dict(scenario._cast)
 
     def node(self, id: str | None) -> str:
@@ -123,9 +124,13 @@ class Words:
 
     def message(self, message: Message) -> str:
         """Return a message as a noun, in the lesson's words if it has any."""
-        label = _names.in_label(self._cast, message_label(message))
         own = self._filled(self._notes.messages.get(message.kind), message.body)
-        return f"the message “{message.kind}” ({own})" if own else f"the message “{label}”"
+        label = self.label(message) or (message.kind if own else message_label(message))
+        return f"the message “{_names.in_label(self._cast, label)}”" + (f" ({own})" if own else "")
+
+    def label(self, message: Message) -> str:
+        """Return the lesson's label for a message in the picture, if it has one."""
+        return _filled(self._labels.get(message.kind), message.body)
 
     def request(self, op: Operation) -> str:
         """Return an operation with its client: ``Ann's request “write x = 1”``."""

@@ -54,7 +54,7 @@ class Liveness:
                 )
                 calm = ", after the last fault," if last_fault(trace) else ""
                 sentence = (
-                    f"{client(op)}'s {request_text(op.f, op.key, op.value, shown)} started at "
+                    f"{client(op)}'s “{request_text(op.f, op.key, op.value, shown)}” started at "
                     f"{op.call_ms:,.0f} ms{calm} but {end}; the limit is {self.within:,.0f} ms."
                 )
                 return Verdict(

@@ -113,20 +113,20 @@ Source = Callable[[Operation, _Writes, dict[int, list[Operation]]], Iterator[_Du
 
 def _own_writes(op: Operation, writes: _Writes, _before: dict) -> Iterator[_Duty]:
     if op.f in _WRITES and op.status == "ok":
-        yield _Duty(op, (op,), f"had written {shown(op.value)}")
+        yield _Duty(op, (op,), f"written {shown(op.value)}")
 
 
 def _own_reads(op: Operation, writes: _Writes, _before: dict) -> Iterator[_Duty]:
     seen = writes.read_by(op) if op.f in _READS and op.status == "ok" else None
     if seen is not None:
-        yield _Duty(seen, (op,), f"had read {shown(op.result)}")
+        yield _Duty(seen, (op,), f"read {shown(op.result)}")
 
 
 def _writes_before(op: Operation, writes: _Writes, before: dict) -> Iterator[_Duty]:
     seen = writes.read_by(op) if op.f in _READS and op.status == "ok" else None
     for earlier in before.get(seen.id, ()) if seen else ():
         if earlier.f in _WRITES:
-            words = f"had read {_of(seen)}, written by {client(seen)} after {_of(earlier)}"
+            words = f"read {_of(seen)}, written by {client(seen)} after {_of(earlier)}"
             yield _Duty(earlier, (earlier, seen, op), words)
 
 
@@ -135,7 +135,7 @@ def _reads_before(op: Operation, writes: _Writes, before: dict) -> Iterator[_Dut
     for earlier in before.get(seen.id, ()) if seen else ():
         write = writes.read_by(earlier) if earlier.f in _READS else None
         if write is not None:
-            words = f"had read {_of(seen)}, written by {client(seen)} after it read {_of(write)}"
+            words = f"read {_of(seen)}, written by {client(seen)} after reading {_of(write)}"
             yield _Duty(write, (earlier, seen, op), words)
 
 
@@ -187,8 +187,8 @@ def _violated(name: str, run: Trace | History, read: Operation, duty: _Duty) -> 
     when = "" if read.return_ms is None else f" at {read.return_ms:,.0f} ms"
     who = client(read)
     sentence = (
-        f"{who[0].upper()}{who[1:]} read {got}{when}, although it {duty.words}. It should have "
-        f"seen {_of(duty.write)} or a newer value."
+        f"{who[0].upper()}{who[1:]} read {got}{when}, after having {duty.words}. The read "
+        f"should have seen {_of(duty.write)} or a newer value."
     )
     ids = tuple(dict.fromkeys(op.id for op in (*duty.because, read)))
     events = events_of(run, *ids) if isinstance(run, Trace) else ()

@@ -80,3 +80,23 @@ def test_the_picture_does_not_contradict_a_crash_or_a_power_loss(watch):
     player.menu_item("Lose power").click()
     player.wait_for_text("broker 2 (before power loss)")
     assert player.root.evaluate(shows_disks)
+
+
+def test_old_data_is_marked_until_a_restarted_node_has_synced(watch):
+    cell = """
+from dsviz import Crash, Node, Player, Restart, Scenario, views
+class Store(Node):
+    def on_start(self):
+        self.disk.append("starts", self.now)
+        self.disk.sync()
+    def data_views(self):
+        return views.Log(self.disk.read("starts"))
+faults = [Crash("db", 30), Restart("db", 50)]
+player = Player(Scenario("store", {"db": Store()}, 100, faults=faults, sync_ms=20))
+player
+"""
+    player = watch(cell, inspect=False)
+    player.scrub(60)
+    player.wait_for_text("db (before restart)")
+    player.scrub(80)
+    player.root.get_by_text("before restart").wait_for(state="detached")

@@ -74,8 +74,8 @@ def test_the_sentence_says_what_and_why():
     lines = ("A w x 1", "B r x 1", "B w y 2", "C r y 2", "C r x -")
     verdict = writes_follow_reads(history(*lines))
     assert verdict.sentence == (
-        "C read nothing from x at 45 ms, although it had read y = '2', written by B after it "
-        "read x = '1'. It should have seen x = '1' or a newer value."
+        "C read nothing from x at 45 ms, after having read y = '2', written by B after "
+        "reading x = '1'. The read should have seen x = '1' or a newer value."
     )
     assert verdict.operations == (1, 2, 3, 4)
     assert verdict.at == 45.0

@@ -4,7 +4,7 @@ import { Layer, textWidth } from "./canvas.js";
 import { isFree, tracePath } from "./geometry.js";
 import { FONT, clamp, ms } from "./helpers.js";
 import { drawIcon } from "./icons.js";
-import { drawPartition } from "./partition.js";
+import { drawPartition, sidesOf } from "./partition.js";
 
 /** Paints what lies under the messages, all over. It changes only with faults, so a layer keeps it. */
 export class LinkPainter {
@@ -31,7 +31,8 @@ export class LinkPainter {
     this.ctx = ctx;
     ctx.fillStyle = this.stage.c.background;
     ctx.fillRect(0, 0, this.stage.width + 1, this.stage.height + 1); // the last pixel may be partly outside
-    for (const wall of this.active) drawPartition(ctx, this.stage, wall);
+    const size = (wall) => sidesOf(wall, this.stage.spots.length)[0].length;
+    for (const wall of [...this.active].sort((a, b) => size(b) - size(a))) drawPartition(ctx, this.stage, wall, this.active.length === 1);
     this.drawEdges();
     this.drawLinkMarks();
   }

@@ -23,7 +23,8 @@ function shortestLinks({ edges, spots }, side) {
   });
 }
 
-export function drawPartition(ctx, stage, wall) {
+/** Of several partitions, only the smaller sides are tinted: a larger one would cover the others. */
+export function drawPartition(ctx, stage, wall, isOnly) {
   const { spots, radius, c } = stage;
   const sides = sidesOf(wall, spots.length);
   const reach = radius + 15;
@@ -46,7 +47,7 @@ export function drawPartition(ctx, stage, wall) {
   };
   ctx.save();
   ctx.lineCap = ctx.lineJoin = "round";
-  for (const number of [1, 0]) {
+  for (const number of isOnly ? [1, 0] : [0]) {
     const { outline, bands } = areas[number];
     if (number && spots.length > 7 && sides[number].length > 4) continue; // the bands of a large side look like pipes
     for (const grow of [2, 0]) { // first a little larger, which leaves a border

@@ -238,8 +238,9 @@ export class Run {
 
   /** Why a node's data may be out of date at t, if it may be. Its views stop changing when it goes down. */
   outage(node, t) {
-    const { down } = this.node(node, t);
-    if (!down) return "";
+    const { down, syncing } = this.node(node, t);
+    // A restarted node's views do not change until its first handler has finished syncing.
+    if (!down) return syncing && this.node(node, syncing.from - 1e-3).down ? "before restart" : "";
     const lostWrites = this.lostPower(node, down.from) && this.node(node, down.from - 1e-3).unsynced > 0;
     const isRedrawn = (track) => track.node === this.names[node] && track.t[after(track.t, t) - 1] >= down.from;
     return lostWrites && !this.views.some(isRedrawn) ? "before power loss" : "down";
