@@ -1,4 +1,4 @@
-"""How a long run is judged if it has been cut short. See docs/search.md."""
+"""How a run is judged if it ends before its nodes are done. See docs/search.md."""
 
 from __future__ import annotations
 
@@ -67,6 +67,12 @@ def _outages(trace: Trace) -> Iterator[tuple[float, float]]:
 def needs_the_whole_run(judge: Judge) -> Judge:
     """Mark a property that compares final states, so that a run that is cut short skips it."""
     vars(judge)["needs_the_whole_run"] = True
+    return judge
+
+
+def eventual(judge: Judge) -> Judge:
+    """Mark a step's property whose rule sets no deadline, so that a grade allows it more time."""
+    vars(judge)["eventual"] = True
     return judge
 
 

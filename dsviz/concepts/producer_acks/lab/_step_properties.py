@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_acks.lab._invariants import BROKERS, MIN
+from dsviz.grading._checking.long_runs import eventual
 from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
@@ -17,6 +18,7 @@ from dsviz.trace import Trace
 LAG_MAX = 150  # ms
 
 ANSWERED = "only current fetches are answered"
+SERVED = "every current fetch is answered"
 RECORDED = "only current fetches are recorded"
 ONCE = "a request is acknowledged once"
 AT_ONCE = "committed records are acknowledged at once"
@@ -28,16 +30,21 @@ PATIENT = "only slow followers are removed"
 UNBLOCKED = "records are acknowledged without a slow follower"
 TOO_FEW = "a small ISR commits nothing"
 REFUSES = "a small ISR refuses records"
+REFUSED = "a refused record is not appended"
 REJOINED = "followers rejoin"
 REPEATED = "a proposal is repeated until it is settled"
+SETTLED = "no proposal is abandoned"
 ONE_PROPOSAL = "one proposal in each epoch"
 GRANTED = "current proposals are accepted"
 REMEMBERED = "the controller remembers its epoch"
 
 STEP_RULES = {
     ANSWERED: Rule(1, "Which fetches should get records, and which should be ignored?"),
-    RECORDED: Rule(1, "The dictionary should have each follower's offset from this epoch only."),
-    ONCE: Rule(2, "Is a request still waiting after you have answered it?"),
+    SERVED: Rule(1, step_only=True),
+    RECORDED: Rule(
+        1, "The dictionary should have each follower's offset from this epoch only.", step_only=True
+    ),
+    ONCE: Rule(2, "Is a request still waiting after you have answered it?", step_only=True),
     AT_ONCE: Rule(2, "Do you remove requests from the list that you loop over?", cost=True),
     RISES: Rule(2, "In a new epoch, every follower counts as having no records until it fetches."),
     ACKNOWLEDGED: Rule(6, "What is this record waiting for? Compare the logs with the ISR."),
@@ -48,12 +55,20 @@ STEP_RULES = {
         4, "What is this record waiting for? Compare the logs with the ISR.", cost=True
     ),
     PATIENT: Rule(5, "Which brokers belong in the proposal, and in which order?", cost=True),
-    PROPOSED: Rule(5, "Which brokers belong in the proposal, and in which order?"),
+    PROPOSED: Rule(5, "Which brokers belong in the proposal, and in which order?", step_only=True),
     TOO_FEW: Rule(2, "Can your high watermark rise while the ISR is below the minimum?"),
-    REFUSES: Rule(2, "Refuse exactly when the ISR is below the minimum, and then do nothing else."),
+    REFUSES: Rule(
+        2,
+        "Refuse exactly when the ISR is below the minimum, and then do nothing else.",
+        step_only=True,
+    ),
+    REFUSED: Rule(9),
     REJOINED: Rule(6, "What does the leader do when a follower outside the ISR has caught up?"),
-    REPEATED: Rule(5, "No new epoch has answered the proposal. What sends it again?"),
-    ONE_PROPOSAL: Rule(5, "The controller may still accept the first proposal."),
+    REPEATED: Rule(
+        5, "No new epoch has answered the proposal. What sends it again?", step_only=True
+    ),
+    SETTLED: Rule(5),
+    ONE_PROPOSAL: Rule(5, "The controller may still accept the first proposal.", step_only=True),
     GRANTED: Rule(
         7,
         "A current proposal must lead to a higher epoch, which is then announced.",
@@ -102,16 +117,26 @@ def _replies(trace: Trace, kind: str) -> set[int]:
     return {step.data.re for step in timeline(trace) if step.sends(kind)}
 
 
-def fetches_are_answered(trace: Trace) -> Verdict:
-    """Check that the leader sends records for the fetches of its epoch, and for no others."""
+def stale_fetches_are_ignored(trace: Trace) -> Verdict:
+    """Check that the leader sends no records for a fetch of another epoch."""
     answered = _replies(trace, "records")
     for step, epoch in _brokers(trace):
         msg = step.data
-        if step.receives("fetch") and (msg.epoch == epoch.number) != (msg.id in answered):
+        if step.receives("fetch") and msg.epoch != epoch.number and msg.id in answered:
             did = f"received a fetch of epoch {msg.epoch} from {msg.src}"
-            how = "answered it" if msg.id in answered else "did not answer it"
-            return step.violates(ANSWERED, did, f"in epoch {epoch.number}, and {how}")
+            return step.violates(ANSWERED, did, f"in epoch {epoch.number}, and answered it")
     return _ok(ANSWERED)
+
+
+def fetches_are_answered(trace: Trace) -> Verdict:
+    """Check that every current fetch gets records. A finished broker may long-poll instead."""
+    answered = _replies(trace, "records")
+    for step, epoch in _brokers(trace):
+        msg = step.data
+        if step.receives("fetch") and msg.epoch == epoch.number and msg.id not in answered:
+            did = f"received a fetch of epoch {msg.epoch} from {msg.src}"
+            return step.violates(SERVED, did, f"in epoch {epoch.number}, and did not answer it")
+    return _ok(SERVED)
 
 
 def offsets_are_recorded(trace: Trace) -> Verdict:
@@ -254,10 +279,11 @@ def small_isr_refuses(trace: Trace) -> Verdict:
                 how = "refused it" if step.data.id in refused else "did not refuse it"
                 return step.violates(REFUSES, did, f"{isr}, and {how}")
             if step.data.id in refused and step.event in wrote:
-                return step.violates(REFUSES, did, "and appended it although it refused it")
+                return step.violates(REFUSED, did, "and appended it although it refused it")
     return _ok(REFUSES)
 
 
+@eventual
 def followers_rejoin(trace: Trace) -> Verdict:
     """Check that all the brokers are in the ISR at the end."""
     last = _last_role(trace)
@@ -278,6 +304,21 @@ def proposals_are_repeated(trace: Trace) -> Verdict:
             but = f"but had not sent it since {sent[step.node]:,.0f} ms"
             return step.violates(REPEATED, did, but)
     return _ok(REPEATED)
+
+
+@eventual
+def proposals_are_settled(trace: Trace) -> Verdict:
+    """Check that no leader ends the run with a proposal that it has stopped repeating."""
+    epochs, sent = {}, {}
+    for step, epoch in _brokers(trace):
+        epochs[step.node] = epoch
+        if step.sends("alter_isr"):
+            sent[step.node] = step
+    for broker, step in sent.items():
+        if epochs[broker].proposal and step.time + LAG_MAX < trace.duration:
+            did = f"proposed the ISR {list(step.data.isr)}"
+            return step.violates(SETTLED, did, "got no answer, and never repeated it")
+    return _ok(SETTLED)
 
 
 def one_proposal_per_epoch(trace: Trace) -> Verdict:

@@ -252,7 +252,11 @@ BOTH = {"Broker": "Broker", "Controller": "Controller"}
 CHECKS = (
     step(
         "fetch",
-        _checking(checks.fetches_are_answered, checks.offsets_are_recorded),
+        _checking(
+            checks.stale_fetches_are_ignored,
+            checks.fetches_are_answered,
+            checks.offsets_are_recorded,
+        ),
         {"Broker": "Leader"},
         *FETCHES,
     ),
@@ -306,7 +310,11 @@ CHECKS = (
     step(
         "repeat",
         _checking(
-            checks.proposals_are_repeated, checks.one_proposal_per_epoch, *PROPOSING, ACKNOWLEDGED
+            checks.proposals_are_repeated,
+            checks.proposals_are_settled,
+            checks.one_proposal_per_epoch,
+            *PROPOSING,
+            ACKNOWLEDGED,
         ),
         {"Broker": "Broker"},
         STALLS,
