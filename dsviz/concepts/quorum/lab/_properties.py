@@ -28,6 +28,9 @@ AVAILABLE = (no_errors, linearizable, a_majority_is_enough)
 DURABLE = (*REGISTER, _invariants.durable_on_a_majority)
 RULES = {
     _step_properties.KEEPS: Rule(1),
+    _step_properties.REPLIES: Rule(
+        1, "Does every message get exactly one reply, right away?", step_only=True
+    ),
     _step_properties.READS: Rule(
         1,
         "Does the first phase wait for more than half of the replicas, each counted once, and "
@@ -37,6 +40,9 @@ RULES = {
         1,
         "After the first phase, does every replica get the client's key and value, with a counter "
         "above the highest that was found?",
+    ),
+    _step_properties.EVERYWHERE: Rule(
+        1, "Does the second phase leave out any replica?", step_only=True
     ),
     _step_properties.UNIQUE: Rule(
         1,

@@ -14,8 +14,10 @@ from dsviz.sim.faults import Partition
 from dsviz.trace import Message, Trace
 
 KEEPS = "a replica keeps the highest version"
+REPLIES = "a replica answers each request in turn"
 READS = "a read takes the highest version of a majority"
 WRITES = "a write stores a higher version"
+EVERYWHERE = "a write is sent to every replica"
 UNIQUE = "each write has its own version"
 CONFIRMED = "a majority has confirmed the value"
 ANSWERED = "every request is answered"
@@ -39,6 +41,29 @@ def _version(msg: Message) -> tuple[Any, ...]:
     return tuple(version) if version and isinstance(version[0], (int, float)) else ()
 
 
+def replica_keeps_the_highest(trace: Trace) -> Verdict:
+    """Check the values that a single replica reports. An unacknowledged store may be pending."""
+    requests: dict[int | None, Message] = {}
+    received: dict[str, dict[tuple[Any, ...], Any]] = defaultdict(lambda: {NEVER: None})
+    acknowledged: dict[str, tuple[Any, ...]] = defaultdict(lambda: NEVER)
+    least: dict[int | None, tuple[Any, ...]] = {}
+    for step in timeline(trace):
+        msg = step.data
+        if step.receives("store", "fetch"):
+            requests[msg.id], least[msg.id] = msg, acknowledged[msg.key]
+            if msg.kind == "store":
+                received[msg.key][msg.version] = msg.value
+        elif step.sends("stored") and (asked := requests.get(msg.re)):
+            acknowledged[asked.key] = max(acknowledged[asked.key], _version(asked))
+        elif step.sends("value") and (asked := requests.get(msg.re)):
+            allowed = sorted(one for one in received[asked.key].items() if one[0] >= least[msg.re])
+            problems = [_wrong_reply(asked, [msg], *one) for one in allowed]
+            if all(problems):
+                did = f"received “{asked.kind}” for {asked.key}"
+                return step.violates(KEEPS, did, problems[-1])
+    return _holds(KEEPS)
+
+
 def replicas_reply(trace: Trace) -> Verdict:
     """Check each reply of a replica against what it has been sent. Requests do not overlap."""
     steps = timeline(trace)
@@ -53,8 +78,8 @@ def replicas_reply(trace: Trace) -> Verdict:
         if msg.kind == "store" and msg.version > version:
             held[step.node, msg.key] = (msg.version, msg.value)
         if problem := _wrong_reply(msg, replies[msg.id], version, value):
-            return step.violates(KEEPS, f"received “{msg.kind}” for {msg.key}", problem)
-    return _holds(KEEPS)
+            return step.violates(REPLIES, f"received “{msg.kind}” for {msg.key}", problem)
+    return _holds(REPLIES)
 
 
 def _wrong_reply(request: Message, replies: list[Message], version: Any, value: Any) -> str:
@@ -122,8 +147,11 @@ def reads_take_the_highest(trace: Trace) -> Verdict:
 
 
 def writes_go_higher(trace: Trace) -> Verdict:
-    """Check that a write sends its value to every replica, with a counter above those it heard."""
-    size = _size(trace)
+    """Check that a write sends its value to every replica, with a counter above those it heard.
+
+    A grade requires only a majority, so any other violation is reported first.
+    """
+    size, verdict = _size(trace), _holds(WRITES)
     sent: dict[int, set[str]] = defaultdict(set)
     for step, request, heard in _results(trace):
         if request.kind != "write":
@@ -132,7 +160,10 @@ def writes_go_higher(trace: Trace) -> Verdict:
             if len(sent[request.id]) < size:
                 but = f"but had sent that key and value to {len(sent[request.id])} of {size}"
                 did = f"acknowledged the write of {request.value}"
-                return step.violates(WRITES, did, f"{but} replicas")
+                if 2 * len(sent[request.id]) < size:
+                    return step.violates(WRITES, did, f"{but} replicas")
+                if verdict.ok:
+                    verdict = step.violates(EVERYWHERE, did, f"{but} replicas")
         elif step.field("value") == request.value:
             sent[request.id].add(step.data.dst)
             did = f"sent {request.value} with the version {step.field('version')!r}"
@@ -144,7 +175,7 @@ def writes_go_higher(trace: Trace) -> Verdict:
             if _version(step.data)[:1] <= highest[:1]:
                 but = f"whose counter is not above that of {highest}, which a replica had reported"
                 return step.violates(WRITES, did, but)
-    return _holds(WRITES)
+    return verdict
 
 
 def versions_are_unique(trace: Trace) -> Verdict:

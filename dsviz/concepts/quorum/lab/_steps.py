@@ -357,7 +357,7 @@ CHECKS = (
     _step(
         "store",
         ("MemoryReplica",),
-        (holds.replicas_reply,),
+        (holds.replica_keeps_the_highest, holds.replicas_reply),
         _TEXT.hint("step-store"),
         LATE_STORE,
         TWO_KEYS,
