@@ -78,13 +78,16 @@ PROMISES = (
 RULES = {
     invariants.SAVED: Rule(1, "If the power fails just after this reply, what is on the disk?"),
     steps.APPENDED: Rule(
-        1, "Does every request get a reply, with a saved log that has each value exactly once?"
+        1,
+        "Does every request get a reply, with a saved log that has each value exactly once?",
+        step_only=True,
     ),
     invariants.FENCED: Rule(2, "Is the epoch of every message checked before anything changes?"),
     steps.TOKEN: Rule(
         2,
         "Which is the highest epoch that the storage has seen, and is it on the disk? Compare the "
         "request's epoch with it before anything changes.",
+        step_only=True,
     ),
     "a vote is lent to one": Rule(3),
     searched.EXPIRES: Rule(3, "Until when can the other server rely on its latest vote?"),
@@ -107,7 +110,7 @@ RULES = {
         step_only=True,
     ),
     invariants.STORED: Rule(6, "Which message shows that this value is in the storage?"),
-    steps.ONCE: Rule(6, "Is a write still waiting after you have replied to it?"),
+    steps.ONCE: Rule(6, "Is a write still waiting after you have replied to it?", step_only=True),
     "acked records survive": Rule(6),
     "no record twice": Rule(6),
     "failed means absent": Rule(6),
@@ -116,6 +119,11 @@ RULES = {
     "goes on": Rule(7),
     steps.ANSWERED: Rule(
         7, "Follow this request in the player. Which is the first message that is missing?"
+    ),
+    steps.READABLE: Rule(
+        7,
+        "Follow this request in the player. Which is the first message that is missing?",
+        step_only=True,
     ),
     "what was read stays": Rule(8),
     "reads are fresh": Rule(8),

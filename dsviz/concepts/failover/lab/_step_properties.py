@@ -10,6 +10,7 @@ from dsviz.check.timeline import Step, field, timeline, with_last_save
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.failover.lab._cluster import LEASE, SERVERS, SYNC
 from dsviz.concepts.failover.lab._invariants import SAVED
+from dsviz.grading._checking.long_runs import eventual
 from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit.promises import broken
 from dsviz.trace import Message, Trace
@@ -20,6 +21,7 @@ GRANTED = "a monitor answers every request"
 SERVES = "only the leader serves its clients"
 ONCE = "a request is answered once"
 ANSWERED = "requests are answered"
+READABLE = "reads succeed after a fault"
 
 
 def _replies(trace: Trace) -> dict[int | None, list[Message]]:
@@ -74,6 +76,21 @@ def _storage_replies(name: str, trace: Trace) -> Verdict:
 def values_are_appended(trace: Trace) -> Verdict:
     """Check the storage's replies in a run with one epoch."""
     return _storage_replies(APPENDED, trace)
+
+
+@eventual
+def appends_are_answered(trace: Trace) -> Verdict:
+    """Check that the storage answers each append since its last start, even if it is a retry."""
+    replies, unanswered = _replies(trace), list[Step]()
+    for step in timeline(trace):
+        if step.what == "start" and step.node == "storage":
+            unanswered.clear()
+        elif step.receives("append") and not replies[step.data.id]:
+            unanswered.append(step)
+    for step in unanswered:
+        did = f"received “append” with {step.data.value}"
+        return step.violates(ANSWERED, did, "and never replied")
+    return Verdict(ANSWERED, "ok", "The storage answered every append.")
 
 
 def values_are_saved(trace: Trace) -> Verdict:
@@ -156,6 +173,21 @@ def only_the_leader_serves(trace: Trace) -> Verdict:
     return Verdict(SERVES, "ok", "Each server served its clients exactly while it had a lease.")
 
 
+@relies_on("read")
+def some_read_succeeds(trace: Trace) -> Verdict:
+    """Check that a leader does not avoid stale reads by failing all of them."""
+    due = [
+        step
+        for step, until, opened in _client_requests(trace)
+        if step.receives("read") and opened and step.time < until
+    ]
+    served = any(op.f == "read" and op.status == "ok" for op in trace.history())
+    if due and due[-1].time - due[0].time > LEASE and not served:
+        wrong = "as the leader, but answered no read in the whole run with “ok”"
+        return due[-1].violates(ANSWERED, "received “read”", wrong)
+    return Verdict(ANSWERED, "ok", "No leader failed all of its reads.")
+
+
 def answered_once(trace: Trace) -> Verdict:
     """Check that no client's message gets two replies."""
     answered: set[int] = set()
@@ -178,5 +210,5 @@ def requests_succeed(trace: Trace) -> Verdict:
     last = [op for op in trace.history() if op.f == "read"][-2:]
     if last and not any(op.status == "ok" for op in last):
         said = f"neither server answered the read at {last[0].call_ms:,.0f} ms with “ok”, although "
-        return broken(ANSWERED, trace, f"{said}one of them should have a lease and the log", *last)
+        return broken(READABLE, trace, f"{said}one of them should have a lease and the log", *last)
     return Verdict(ANSWERED, "ok", "The clients' requests succeeded.")

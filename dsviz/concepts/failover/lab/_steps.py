@@ -10,6 +10,7 @@ from dsviz.concepts.failover.lab import _invariants as invariants
 from dsviz.concepts.failover.lab import _step_properties as checks
 from dsviz.concepts.failover.lab._cluster import MONITORS, Script, scripted, small
 from dsviz.concepts.failover.lab._properties import a_vote_is_lent_to_one, reads_are_fresh
+from dsviz.concepts.failover.lab._search_properties import log_only_grows
 from dsviz.concepts.failover.lab._situations import RESTARTED
 from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Setting, Situation, promises, step
@@ -174,10 +175,13 @@ LATE_LOGS = (
     WRITES[0],
 )  # fmt: skip
 
-FENCING = _checking(checks.highest_epoch_is_obeyed, invariants.storage_is_fenced)
+STORING = (invariants.storage_is_fenced, log_only_grows)
+FENCING = _checking(checks.highest_epoch_is_obeyed, *STORING)
 #: The code of step 2 saves nothing for an open. Show the late write that this lets in.
 OPENING = _checking(
-    checks.highest_epoch_is_obeyed, promises.saves_before_sending(invariants.SAVED, "", ("log",))
+    checks.highest_epoch_is_obeyed,
+    promises.saves_before_sending(invariants.SAVED, "", ("log",)),
+    *STORING,
 )
 VOTING = (invariants.votes_are_binding, checks.requests_are_granted)
 EXPIRING = _checking(a_vote_is_lent_to_one, *VOTING)
@@ -186,6 +190,7 @@ SERVING = _checking(
     invariants.leader_has_its_evidence,
     checks.answered_once,
     checks.only_the_leader_serves,
+    checks.some_read_succeeds,
     checks.requests_succeed,
 )
 
@@ -197,7 +202,12 @@ def _with(server: str) -> dict[str, str]:
 CHECKS = (
     step(
         "append",
-        _checking(checks.values_are_appended, checks.values_are_saved),
+        _checking(
+            checks.values_are_appended,
+            checks.values_are_saved,
+            log_only_grows,
+            checks.appends_are_answered,
+        ),
         {"Storage": "AppendingStorage"},
         _scripted(_TEXT.name("retried-append"), APPENDS),
         _scripted(_TEXT.name("storage-loses-power-in-step"), APPENDS, *_power_fails("storage", 29)),
