@@ -31,7 +31,9 @@ JUDGED = (no_errors, invariants.replicates_safely, *promises.log(SETTLED)[1:-1],
 RULES = {
     invariants.SAVED: Rule(1, "If the power fails just after this message, what is on the disk?"),
     steps.APPENDED: Rule(
-        1, "Append one pair of the epoch and the value, and acknowledge it with the new LSN."
+        1,
+        "Append one pair of the epoch and the value, and acknowledge it with the new LSN.",
+        step_only=True,
     ),
     invariants.MATCHING: Rule(
         2,
@@ -55,25 +57,31 @@ RULES = {
         "When a server becomes the leader again, what should happen to the writes that were still "
         "waiting in its earlier epoch?",
     ),
-    steps.ONCE: Rule(3, "Is a write still waiting after you have replied to it?"),
+    steps.ONCE: Rule(3, "Is a write still waiting after you have replied to it?", step_only=True),
     "acked records survive": Rule(4),
     "no record twice": Rule(4),
     "what was read stays": Rule(4),
     "failed means absent": Rule(4),
     "goes on": Rule(5),
     steps.ANSWERED: Rule(
-        5, "Follow this write in the player. Which is the first message that is missing?"
+        5,
+        "Follow this write in the player. Which is the first message that is missing?",
+        step_only=True,
     ),
     steps.CAUGHT_UP: Rule(
         5,
         "Find the first LSN at which the two logs differ. Does the leader ever send that entry, "
         "and what does the follower do with it?",
+        step_only=True,
     ),
     invariants.KEPT: Rule(6, "Did the leader have a different entry at that position?"),
     invariants.CURRENT: Rule(
         7,
         "Do you check the epoch of every message, and save a newer epoch that you learn from a "
         "leader's message?",
+    ),
+    steps.SAVED_AT_ONCE: Rule(
+        7, "Do you save a newer epoch even if you reject the entries?", step_only=True
     ),
     steps.ONE_LEADER: Rule(7, "When you adopt a newer epoch, who is the leader of that epoch?"),
     "no errors": Rule(8),

@@ -24,6 +24,7 @@ ONCE = "a write is acknowledged once"
 ANSWERED = "writes are acknowledged"
 CAUGHT_UP = "followers catch up"
 ONE_LEADER = "one leader in each epoch"
+SAVED_AT_ONCE = "a new epoch is saved at once"
 
 
 def _plain(entries: Any) -> Any:
@@ -149,17 +150,23 @@ def acknowledged_once(trace: Trace) -> Verdict:
     return Verdict(ONCE, "ok", "No write was acknowledged twice.")
 
 
-def _acknowledged(trace: Trace, writes: list[Operation]) -> Verdict:
+def _acknowledged(trace: Trace, writes: list[Operation], name: str = ANSWERED) -> Verdict:
     for op in writes:
         if op.status != "ok":
             said = f"write {op.value}, sent at {op.call_ms:,.0f} ms, was never acknowledged"
-            return broken(ANSWERED, trace, said, op)
-    return Verdict(ANSWERED, "ok", "The leader acknowledges writes.")
+            return broken(name, trace, said, op)
+    return Verdict(name, "ok", "The leader acknowledges writes.")
 
 
 def every_write_is_acknowledged(trace: Trace) -> Verdict:
     """Check all the writes of a run with only one leader."""
     return _acknowledged(trace, _operations(trace, "write"))
+
+
+def acknowledges_without_faults(trace: Trace) -> Verdict:
+    """Check the writes of a run with no faults or failovers, which needs no time to recover."""
+    disturbed = trace.faults or any(step.sends("get_log_end") for step in timeline(trace))
+    return _acknowledged(trace, [] if disturbed else _operations(trace, "write"), "goes on")
 
 
 @relies_on("write")
@@ -239,5 +246,22 @@ def new_epochs_are_saved(trace: Trace) -> Verdict:
     handled = {step.event for step in steps if step.receives("entries")}
     for step in steps:
         if step.what == "state" and "epoch" in step.data and step.event in handled - wrote:
-            return step.violates(CURRENT, f"adopted epoch {step.data['epoch']}", "without saving")
+            did = f"adopted epoch {step.data['epoch']}"
+            return step.violates(SAVED_AT_ONCE, did, "without saving")
+    return Verdict(SAVED_AT_ONCE, "ok", "Every new epoch was saved.")
+
+
+def replies_in_saved_epochs(trace: Trace) -> Verdict:
+    """Check that a follower has saved an adopted epoch when it replies, as with group commit."""
+    steps = timeline(trace)
+    adopted = {step.event for step in steps if step.what == "state" and "epoch" in step.data}
+    unsaved: dict[str, int] = {}
+    for step in steps:
+        if step.receives("entries") and step.event in adopted:
+            unsaved[step.node] = step.field("epoch")
+        elif step.what == "write":
+            unsaved.pop(step.node, None)
+        elif step.sends("ack", "reject") and (step.node, step.field("epoch")) in unsaved.items():
+            did = f"replied in epoch {unsaved[step.node]}"
+            return step.violates(CURRENT, did, "without saving that epoch")
     return Verdict(CURRENT, "ok", "Every new epoch was saved.")

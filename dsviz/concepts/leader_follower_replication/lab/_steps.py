@@ -169,6 +169,7 @@ SEMI_SYNCHRONOUS = (
 REPAIRING = _checking(*SEMI_SYNCHRONOUS, checks.followers_catch_up)
 FENCING = _checking(
     checks.one_leader_per_epoch,
+    checks.replies_in_saved_epochs,
     checks.new_epochs_are_saved,
     invariants.replicates_safely,
     *REPAIRING.promises[2:],
@@ -211,7 +212,12 @@ CHECKS = (
     ),
     step(
         "wait",
-        _checking(promises.acked_records_survive, *SEMI_SYNCHRONOUS, checks.none_is_skipped),
+        _checking(
+            promises.acked_records_survive,
+            *SEMI_SYNCHRONOUS,
+            checks.none_is_skipped,
+            checks.acknowledges_without_faults,
+        ),
         {"Replica": "SemiSyncLeader"},
         replace(LEADER_CRASHES, advice=_TEXT.hint("copies-at-ack")),
         BURST,
