@@ -145,6 +145,8 @@ RULES = {
     "nobody waits for long": Rule(5, cost=True),
     "shops are spared": Rule(6, cost=True),
     "the view catches up": Rule(7),
+    "the rebuild is finished": Rule(7, step_only=True),  # its runs end before the deadline
+    "a repeat does not restart the rebuild": Rule(7, step_only=True),
     "it goes on": Rule(7),
     "no errors": Rule(8),
     "comes to rest": Rule(8),
