@@ -104,14 +104,16 @@ JUDGED = (
 )
 SAFETY = tuple(one for one in JUDGED if one not in (_GOES_ON, reads_are_answered))
 RULES = {
-    invariants.NEW_TERM: Rule(1),
+    invariants.NEW_TERM: Rule(1, step_only=True),
     invariants.ONE_VOTE: Rule(1),
     invariants.MAJORITY: Rule(1),
     "one leader a term": Rule(1),
     invariants.GRANTS: Rule(2),
     "somebody leads": Rule(2),
     "saved first": Rule(3, "If the power fails just after this message, what is on the disk?"),
-    invariants.LAST_ENTRY: Rule(4, "Count from prev_log_index. How many entries follow it?"),
+    invariants.LAST_ENTRY: Rule(
+        4, "Count from prev_log_index. How many entries follow it?", step_only=True
+    ),
     "acked records survive": Rule(4),
     "what was read stays": Rule(4),
     "failed means absent": Rule(4),
