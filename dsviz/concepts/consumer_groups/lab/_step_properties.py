@@ -8,7 +8,15 @@ from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.consumer_groups.lab._assignment_properties import balanced
 from dsviz.concepts.consumer_groups.lab._cluster import CALM, HEARTBEAT
 from dsviz.concepts.consumer_groups.lab._coordinator_properties import _wrong_generation
-from dsviz.concepts.consumer_groups.lab._history import Book, acts, broken, partitions_of, told
+from dsviz.concepts.consumer_groups.lab._history import (
+    Book,
+    acts,
+    broken,
+    count,
+    partitions_of,
+    told,
+)
+from dsviz.grading._checking.long_runs import eventual
 from dsviz.grading.lab import Rule
 from dsviz.trace import Trace
 
@@ -17,6 +25,7 @@ REJOINS = "a removed member joins again"
 GENERATIONS = "each rebalance has a new generation"
 TARGET = "the assignments follow the target"
 TOLD = "every member is in the newest generation"
+SPARE = "a spare member gets an empty assign"
 REMOVED = "a removed member does not commit"
 NEEDED = "each revoke names a partition"
 
@@ -47,6 +56,7 @@ def commits_positions(trace: Trace) -> Verdict:
     return Verdict(POSITIONS, "ok", "Each commit had the offset of the next record.")
 
 
+@eventual
 @labeled(REJOINS)
 def rejoins(trace: Trace) -> Verdict:
     """Check that a member answers `unknown` with a join, and keeps its generation."""
@@ -92,7 +102,6 @@ def follows_target(trace: Trace) -> Verdict:
     return replace(balanced(trace), check=TARGET, label=TARGET)
 
 
-@labeled(TOLD)
 def everyone_is_told(trace: Trace) -> Verdict:
     """Check that each member that has been running for a while ends in the newest generation."""
     newest = max((act.msg.generation for act in told(trace, "assign")), default=0)
@@ -107,15 +116,20 @@ def everyone_is_told(trace: Trace) -> Verdict:
         elif kind == ("sent", "leave") or act.what in ("crash", "pause"):
             since.pop(act.node, None)
     began = min((a.time for a in told(trace, "assign") if a.msg.generation == newest), default=0.0)
-    for member, at in since.items():
+    assigns = (act.msg for act in told(trace, "assign"))
+    owners = {msg.dst for msg in assigns if msg.generation == newest and msg.offsets}
+    spares = since.keys() - owners if len(owners) == count(trace) else set()
+    # Spare members come last, so that their ungraded verdict hides no graded one.
+    for member, at in sorted(since.items(), key=lambda item: item[0] in spares):
         if trace.duration - max(at + CALM, began + HEARTBEAT) > 0 and got.get(member) != newest:
             missing = f"for generation {newest}" if newest else "at all"
             sentence = (
                 f"{member} had been running since {at:,.0f} ms, but had received no assign "
                 f"{missing} by {trace.duration:,.0f} ms"
             )
-            return broken(TOLD, sentence, trace.duration)
-    return Verdict(TOLD, "ok", "Every running member received the newest generation.")
+            name = SPARE if member in spares else TOLD
+            return replace(broken(name, sentence, trace.duration), label=name)
+    return Verdict(TOLD, "ok", "Every running member received the newest generation.", label=TOLD)
 
 
 @labeled(REMOVED)
@@ -145,13 +159,20 @@ def no_empty_revoke(trace: Trace) -> Verdict:
 STEP_RULES = {
     REMOVED: Rule(8, "After unknown, your partitions belong to others, so do not commit them."),
     NEEDED: Rule(7, "Send nothing to a member that keeps all of its partitions."),
-    POSITIONS: Rule(1, "Send coord one commit per partition, with the offset of the next record."),
+    POSITIONS: Rule(
+        1,
+        "Send coord one commit per partition, with the offset of the next record.",
+        step_only=True,
+    ),
     REJOINS: Rule(3, "After unknown, a member keeps its generation and asks to join again."),
     GENERATIONS: Rule(6, "Start one new generation per rebalance, before the first assign."),
     TARGET: Rule(
         4,
         "If your assignor has passed step 4, check that the target becomes the members' current "
         "assignment, and that each of them is sent its own share.",
+    ),
+    SPARE: Rule(
+        5, "Every member needs an assign in each generation, even an empty one.", step_only=True
     ),
     TOLD: Rule(
         5,
