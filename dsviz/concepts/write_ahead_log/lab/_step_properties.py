@@ -23,6 +23,7 @@ MARKED = "durable is the last synced LSN"
 INTACT = "no damaged record is applied"
 RESTORED = "an intact record is unsealed"
 SHORTENED = "a checkpoint shortens the log"
+EMPTIED = "a checkpoint empties the old segment"
 
 
 def _inspections(trace: Trace) -> Iterator[Operation]:
@@ -134,7 +135,7 @@ def shortens_the_log(trace: Trace) -> Verdict:
         if found["segment"] == 1:
             return broken(SHORTENED, trace, "the checkpoint did not start a new segment", op)
         if found["first_segment"]:
-            return broken(SHORTENED, trace, "“wal 1” still has records after the checkpoint", op)
+            return broken(EMPTIED, trace, "“wal 1” still has records after the checkpoint", op)
     return Verdict(SHORTENED, "ok", "The checkpoint deleted the old log.")
 
 
@@ -145,4 +146,5 @@ STEP_RULES = {
     INTACT: Rule(6, "Does `unseal` compare the stored checksum with that of the whole body?"),
     RESTORED: Rule(6, "Does `unseal` remove exactly the bytes that `seal` added?"),
     SHORTENED: Rule(7, "What does `move_redo_point` have to change in memory, and delete?"),
+    EMPTIED: Rule(7, "Which segment does `move_redo_point` have to empty?", step_only=True),
 }
