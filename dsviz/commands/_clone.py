@@ -5,7 +5,9 @@ from __future__ import annotations
 import os
 import subprocess
 from collections.abc import Iterator
-from pathlib import Path
+from pathlib import Path, PurePosixPath
+
+from dsviz.commands._working_copy import lab_in
 
 _TIMEOUT_S = 30
 
@@ -36,10 +38,16 @@ def changed(clone: Path) -> set[str]:
     return {line[3:] for line in lines}
 
 
-def stashed(clone: Path) -> Iterator[tuple[str, bytes]]:
-    """Yield the name and content of each lesson and lab in a stash, the newest stash first."""
+def stashed(clone: Path) -> Iterator[tuple[str, bytes, bytes]]:
+    """Yield each stashed notebook's usual name, content and original, the newest stash first."""
     for stash in _git(clone, "stash", "list", "--format=%H").decode().split():
-        options = "-r", "--name-only", "--diff-filter=d", "-z", f"{stash}^", stash
-        for name in _names(_git(clone, "diff-tree", *options, "--", "course", "labs")):
-            if name.endswith(".ipynb"):
-                yield name, _git(clone, "show", f"{stash}:{name}")
+        # `git stash -u` keeps untracked files in a third parent, which has no parent of its own.
+        for before, after in ((f"{stash}^", stash), ("--root", f"{stash}^3")):
+            options = "-r", "--no-commit-id", "--name-only", "--diff-filter=d", "-z", before, after
+            for name in _names(_git(clone, "diff-tree", *options, "--", "course", "labs")):
+                path = PurePosixPath(name)
+                if path.suffix == ".ipynb" and ".ipynb_checkpoints" not in path.parts:
+                    data = _git(clone, "show", f"{after}:{name}")
+                    if lab_in(data) == path.parent.name:
+                        path = path.with_stem(path.parent.name)
+                    yield str(path), data, _git(clone, "show", f"{stash}^:{path}")

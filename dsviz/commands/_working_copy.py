@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import os
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import date
 from functools import cached_property
@@ -43,15 +43,21 @@ class WorkingCopy:
         self.damaged: list[str] = []  # kept, although JupyterLab cannot open them
         self.adopted = False  # it had edited notebooks, and no manifest
         self.recovered: list[str] = []  # from a git stash
+        self.renamed: list[str] = []  # labs that stand in for a missing one
         #: The content hash of each version that came with the course, by its checksum.
         self._contents = {file.checksum: file.content for file in released()}
         #: The hash of the version that each file began as, by its name.
         self._bases: dict[str, str] = {}
         self._read_manifest()
 
-    def update(self, sources: Sequence[Source]) -> None:
+    def update(
+        self, sources: Sequence[Source], stashed: Iterable[tuple[str, bytes, bytes]] = ()
+    ) -> None:
         """Copy what is new. Raises DsvizError if a file cannot be written."""
         self._remember(sources)
+        for name, data, base in stashed:
+            if not any(source.data == data for source in sources):  # as after `git stash apply`
+                self._recover(name, data, base)
         notebooks = [source for source in sources if source.name.endswith(".ipynb")]
         places = {source.name: self._place(source) for source in notebooks}
         self._install(sources, {name: path for name, path in places.items() if path})
@@ -61,20 +67,31 @@ class WorkingCopy:
         self._remember(sources)
         self._install(sources, {name: path}, force=True)
 
-    def recover(self, name: str, data: bytes) -> None:
-        """Save a stashed notebook next to its usual place, once, if it has new work."""
+    def _recover(self, name: str, data: bytes, base: bytes) -> None:
+        """Save a stashed notebook, once, if it has new work. `base` is what it began as.
+
+        It takes the usual name, which links lead to, unless that notebook has work of its own.
+        """
         usual = self.folder / name
         there = {content(path.read_bytes()) for path in usual.parent.glob(f"{usual.stem}*.ipynb")}
-        if checksum(data) in self._bases.values() or content(data) in {
-            *there,
-            *self._contents.values(),
-        }:
+        known = {*there, *self._contents.values()}
+        if checksum(data) in self._bases.values() or content(data) in known:
             return
-        path = next(path for path in _places(usual, "stashed") if not path.exists())
+        spare = (one for one in _places(usual, "stashed") if one != usual and not one.exists())
+        path = next(one for one in spare if self._name(one) not in self._bases)
+        self._bases[self._name(path)] = checksum(data)  # even if unused: a reset must not undo it
+        if self._is_free(usual):
+            if usual.exists() and checksum(usual.read_bytes()) not in self._contents:
+                self._back_up(usual)
+            path, self._bases[name] = usual, checksum(base)
         _write(path, _linked(Source(name, data), path, {}))
-        self._bases[self._name(path)] = checksum(data)
         self.recovered.append(self._name(path))
         self._write_manifest()
+
+    def _is_free(self, usual: Path) -> bool:
+        if not usual.exists():
+            return renamed_lab(usual) is None
+        return content(usual.read_bytes()) in self._contents.values()
 
     def _read_manifest(self) -> None:
         try:
@@ -126,7 +143,8 @@ class WorkingCopy:
         """Return where a notebook belongs, or None if the learner already has this version."""
         usual = self.folder / source.name
         for path in _places(usual):
-            if path == usual and _was_renamed(usual):  # links would lead to a blank one instead
+            if path == usual and (own := renamed_lab(usual)):  # links would prefer a blank one
+                self.renamed.append(self._name(own))
                 if self._began_as(path, source):
                     return None
                 continue
@@ -218,26 +236,35 @@ def located(path: Path) -> Path:
     """Return the file that a name from the course's texts means, in any folder of a copy."""
     folder = copy_around(Path(MANIFEST))
     if folder is None or path.exists() or path.is_absolute():
-        return path
+        return renamed_lab(path) or path
     if path.parts[0] in ("course", "labs", "solutions"):
-        return folder / path
+        return renamed_lab(folder / path) or folder / path
     lab = folder / "labs" / path.stem / path
-    return lab if lab.is_file() else path
+    return lab if lab.is_file() else renamed_lab(lab) or renamed_lab(path) or path
+
+
+def lab_in(notebook: bytes) -> object:
+    """Return the lab that a notebook says it is, or None."""
+    try:
+        return json.loads(notebook)["metadata"]["dsviz"]["lab"]
+    except (ValueError, LookupError, TypeError, RecursionError):
+        return None
 
 
 def is_lab_of_its_folder(path: Path) -> bool:
     """Tell whether a notebook is the lab that its folder is named after, whatever its own name."""
     try:
-        return bool(json.loads(path.read_bytes())["metadata"]["dsviz"]["lab"] == path.parent.name)
-    except (OSError, ValueError, LookupError, TypeError, RecursionError):
+        return lab_in(path.read_bytes()) == path.parent.name
+    except OSError:
         return False
 
 
-def _was_renamed(usual: Path) -> bool:
-    if usual.stem != usual.parent.name or usual.exists():
-        return False
+def renamed_lab(usual: Path) -> Path | None:
+    """Return what stands in for a missing lab of a copy: as for links, the one saved last."""
+    if usual.stem != usual.parent.name or usual.exists() or copy_around(usual) is None:
+        return None
     others = (one for one in usual.parent.glob("*.ipynb") if f"{usual.stem}-newer" not in one.name)
-    return any(map(is_lab_of_its_folder, others))
+    return max(filter(is_lab_of_its_folder, others), key=os.path.getmtime, default=None)
 
 
 def _places(usual: Path, suffix: str = "newer") -> Iterator[Path]:

@@ -22,6 +22,7 @@ from dsviz.commands._working_copy import (
     copy_around,
     is_lab_of_its_folder,
     located,
+    renamed_lab,
 )
 from dsviz.content._installation import notebooks_of, require_full_package
 from dsviz.errors import DsvizError, _abridged, listed
@@ -125,6 +126,11 @@ def _report(copy: WorkingCopy, sources: Sequence[Source]) -> Iterator[str]:
             "Your edits were kept, and you can continue in those notebooks. The newer versions "
             f"were saved next to them: {listed(copy.newer)}."
         )
+    for name in copy.renamed:
+        yield (
+            f"Links and commands use {name}, because that lab's usual file is gone. To start the "
+            f"lab over, run `dsviz reset {shlex.quote(name)}`."
+        )
     for name in copy.damaged:
         yield (
             f"{name} is damaged, and was left as it is. For a clean copy, run `dsviz "
@@ -137,6 +143,7 @@ def _reset(path: Path) -> str:
     # A lesson and its lab have the same file name, so only a path says which one to reset.
     path = Path(os.path.abspath(located(path) if path.parts[1:] else path))
     path = (path / path.name if path.is_dir() else path).with_suffix(".ipynb")
+    path = renamed_lab(path) or path
     folder = copy_around(path)
     if folder is None:
         raise DsvizError(
@@ -180,9 +187,8 @@ def open_course(
     """
     sources = _sources(solutions)
     copy = WorkingCopy(folder)
-    copy.update([_pristine(one) if _is_damaged(one) else one for one in sources])
-    for name, data in _clone.stashed(_clone_folder()):
-        copy.recover(name, data)
+    usable = [_pristine(one) if _is_damaged(one) else one for one in sources]
+    copy.update(usable, _clone.stashed(_clone_folder()))
     for line in _report(copy, sources):
         print(line)
     sign_notebooks(folder)

@@ -157,6 +157,19 @@ def test_a_renamed_lab_gets_no_blank_twin_but_is_updated_and_reset(release, mine
     assert list(files(mine / "backups").values()) == [work]
 
 
+def test_the_usual_name_means_a_renamed_lab_only_while_it_is_free(mine, monkeypatch, capsys):
+    path, work = renamed(mine)
+    assert "`dsviz reset 'labs/04-a/my lab.ipynb'`" in start(mine, capsys)
+    monkeypatch.chdir(mine / "course" / "figures")
+    assert {located(Path(name)) for name in ("04-a.ipynb", LAB, mine / LAB)} == {path}
+    assert cli.main(["reset", "labs/04-a"]) == 0
+    assert (list(files(mine / "backups").values()), (mine / LAB).exists()) == ([work], False)
+    for one in (path, mine / LAB):
+        one.write_bytes(work)
+    assert located(Path("04-a.ipynb")) == mine / LAB
+    assert "dsviz reset" not in start(mine, capsys)
+
+
 def test_another_notebook_does_not_stand_in_for_a_deleted_lab(mine):
     path, work = renamed(mine, lab="05-b")
     course.put(mine)
@@ -259,7 +272,7 @@ def sh(script, folder):
 
 
 def recipe(word):
-    blocks = (ROOT / "docs/running.md").read_text("utf-8").split("```")[1::2]
+    blocks = (ROOT / "docs/changelog.md").read_text("utf-8").split("```")[1::2]
     return next(block for block in blocks if word in block)
 
 
@@ -408,18 +421,44 @@ def test_stashed_work_comes_back_once_and_the_clone_is_untouched(
     assert sh("git commit -qam two" + " && git stash pop" * pop, clone).returncode == pop
     before, mine = files(clone), tmp_path / "mine"
     told = start(mine, capsys)
-    stashed = mine / "labs/04-a/04-a-stashed.ipynb"
+    stashed, newer = mine / LAB, mine / "labs/04-a/04-a-newer.ipynb"
     assert [cell.source for cell in nbformat.read(stashed, 4).cells] == [
         f"dsviz grade {stashed.name}",
         "my answer",
     ]
     assert (stashed.name in told, "no longer open" in told) == (True, pop)
-    assert ((mine / LAB).read_bytes(), files(clone)) == (clean, before)
+    assert (nbformat.read(newer, 4).cells[-1].source, files(clone)) == ("two", before)
     for command in re.findall("`(git -C .*?)`", told):
         assert sh(command, tmp_path).returncode == 0
     edit(stashed)
     assert "`git" not in start(mine, capsys)
-    assert len(list(mine.rglob("*stashed*"))) == 1
+    assert cli.main(["reset", str(stashed)]) == 0
+    assert "`git" not in start(mine, capsys)
+    assert (stashed.read_bytes(), list(mine.rglob("*stashed*"))) == (clean, [])
+
+
+@pytest.mark.parametrize("use", [edit, run_and_save])
+def test_stashed_work_takes_the_usual_name_unless_that_has_work(clone, mine, capsys, use):
+    use(mine / LAB)
+    own = (mine / LAB).read_bytes()
+    write(clone / LAB, new_markdown_cell("dsviz grade 04-a.ipynb"), new_code_cell("my answer"))
+    sh("git stash", clone)
+    start(mine, capsys)
+    path = mine / ("labs/04-a/04-a-stashed.ipynb" if use is edit else LAB)
+    sources = [cell.source for cell in nbformat.read(path, 4).cells]
+    assert sources == [f"dsviz grade {path.name}", "my answer"]
+    assert own in files(mine).values()
+    assert not list(mine.rglob("*newer*"))
+
+
+def test_untracked_notebooks_come_back_from_a_stash(clone, tmp_path, capsys):
+    work = renamed(clone)[1]
+    write(clone / "course/notes.ipynb", new_code_cell("my notes"))
+    write(clone / "course/.ipynb_checkpoints/notes.ipynb", new_code_cell("a draft"))
+    sh("git stash -u", clone)
+    assert "course/notes.ipynb" in start(tmp_path / "mine", capsys)
+    assert (tmp_path / "mine" / LAB).read_bytes() == work
+    assert not list((tmp_path / "mine").rglob(".ipynb_checkpoints"))
 
 
 def test_a_stash_without_work_is_not_mentioned(clone, tmp_path, capsys):
