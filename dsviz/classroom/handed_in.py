@@ -106,11 +106,10 @@ class SubmissionExporter(NotebookExporter):
         course, about = self.parent.coursedir, resources["nbgrader"]
         if not getattr(self.parent, "_sanitizing", False):
             graded, resources = super().from_filename(filename, resources=resources, **kw)
-            if resources.get(_NEEDS_REVIEW):  # without a stamp, the next run grades it again
-                return graded, resources
             where = (course.submitted_directory, about["student"], about["assignment"])
             handed_in = Path(course.format_path(*where)) / Path(filename).name
-            return _stamped(graded, handed_in, self._how), resources
+            needs_review = bool(resources.get(_NEEDS_REVIEW))
+            return _stamped(graded, handed_in, self._how, needs_review), resources
         folder = course.format_path(course.source_directory, ".", about["assignment"])
         master = nbformat.read(Path(folder) / f"{about['notebook']}.ipynb", as_version=4)
         made = rebuilt(standing_for(Path(filename))[0], master)

@@ -12,6 +12,7 @@ from glob import escape, glob
 from pathlib import Path
 from typing import Any
 
+from nbgrader.api import Gradebook, MissingEntry
 from nbgrader.exchange.default import ExchangeReleaseFeedback
 
 from dsviz.classroom.students import notebook_at, standing_for
@@ -19,7 +20,7 @@ from dsviz.errors import DsvizError
 from dsviz.grading._fingerprint import fingerprint
 
 _STAMP = "dsviz_graded"
-_NEEDS_REVIEW = "dsviz_needs_review"  # a key of nbgrader's resources
+_NEEDS_REVIEW = "dsviz_needs_review"  # in nbgrader's resources and a graded notebook's metadata
 
 
 def forget_if_changed(course: Any, notebook: Path, _how: str = "", _force: bool = False) -> None:
@@ -29,20 +30,32 @@ def forget_if_changed(course: Any, notebook: Path, _how: str = "", _force: bool 
         return
     graded = Path(course.format_path(course.autograded_directory, student, lab))
     try:
-        stamp = json.loads((graded / notebook.name).read_bytes())["metadata"][_STAMP]
-    except (OSError, ValueError, KeyError):  # cut off, to be reviewed, or an earlier release's
-        stamp = None
-    if _force or stamp != _digest(notebook, _how):
+        metadata = json.loads((graded / notebook.name).read_bytes())["metadata"]
+    except (OSError, ValueError, KeyError):  # missing or cut off
+        metadata = {}
+    awaits_review = metadata.get(_NEEDS_REVIEW) and not _is_reviewed(course, notebook)
+    if _force or awaits_review or metadata.get(_STAMP) != _digest(notebook, _how):
         feedback = Path(course.format_path(course.feedback_directory, student, lab))
         for folder in (graded, feedback):
             if folder.exists():
                 shutil.rmtree(folder)
 
 
-def _stamped(graded: str, notebook: Path, how: str) -> str:
+def _is_reviewed(course: Any, notebook: Path) -> bool:
+    """Whether an instructor has cleared the flag that the grader set."""
+    student, lab = notebook.parent.parent.name, notebook.parent.name
+    with Gradebook(course.db_url) as book:
+        try:
+            return not book.find_submission_notebook(notebook.stem, lab, student).flagged
+        except MissingEntry:
+            return False
+
+
+def _stamped(graded: str, notebook: Path, how: str, needs_review: bool = False) -> str:
     """Return a graded notebook that records what its grade depends on."""
     data = json.loads(graded)
     data["metadata"][_STAMP] = _digest(notebook, how)
+    data["metadata"][_NEEDS_REVIEW] = needs_review
     return json.dumps(data, indent=1) + "\n"
 
 

@@ -1,4 +1,4 @@
-"""A request for review reaches the instructor, and such a grade is never reused."""
+"""A request for review reaches the instructor, and a grade is repeated until it is reviewed."""
 
 import csv
 import json
@@ -87,6 +87,15 @@ def test_nbgrader_warns_flags_and_grades_again(tmp_path):
     said = command(course, "nbgrader", "autograde", SLUG)
     assert f"WARNING] Review ada's grade for {SLUG} by hand. too slow" in said
     assert "Review ben" not in said
+
+    page = course / "feedback" / "ada" / SLUG / "page.html"
+    put(page.parent, {page.name: "feedback"})
+    for is_open in (False, True):
+        with Gradebook(f"sqlite:///{course / 'gradebook.db'}") as book:
+            book.find_submission_notebook(SLUG, SLUG, "ada").flagged = is_open
+            book.db.commit()
+        said = command(course, "nbgrader", "autograde", SLUG)
+        assert ("by hand" in said, page.exists()) == (is_open, not is_open)
 
     (course / "slow").unlink()
     for skipped in (1, 2):
