@@ -50,7 +50,13 @@ def test_the_solution_gets_every_point(lab):
     assert (found.points, found.max) == (10, 10), told(found)
 
 
-@every("right")
+@every("right", slice(1))
+def test_a_differently_built_answer_gets_every_point(answer):
+    found = result(answer)
+    assert (found.points, found.max) == (10, 10), told(found)
+
+
+@every("right", slice(1, None))
 def test_another_right_answer_gets_every_point(answer):
     found = result(answer)
     assert (found.points, found.max) == (10, 10), told(found)

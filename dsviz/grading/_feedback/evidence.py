@@ -36,6 +36,18 @@ def faults_in_words(trace: Trace) -> tuple[str, ...]:
     return tuple(as_sentence(text, trace) for text in texts)
 
 
+def built_in_faults(scenario: Scenario, verdict: Verdict) -> tuple[str, ...]:
+    """Return the outages that given nodes are configured with, which no list of faults shows."""
+    until = scenario.duration if verdict.at is None else verdict.at
+    return tuple(
+        f"{name} {what} from {start:,.0f} to {end:,.0f} ms."
+        for name, node in scenario.nodes.items()
+        if hasattr(type(node), "_built_in_fault")
+        for what, start, end in [node._built_in_fault()]  # type: ignore[attr-defined]
+        if start < end and start <= until
+    )
+
+
 def as_sentence(text: str, trace: Trace) -> str:
     """Return a text with a full stop, and a capital unless it begins with an id such as s1."""
     first = text.partition(" ")[0].rstrip(",")

@@ -11,11 +11,16 @@ from dsviz.grading._diagnosis.dependencies import Dependencies
 from dsviz.grading._diagnosis.exceptions import explain_exception
 from dsviz.grading._diagnosis.origin import _Origin, _Rerun, _Search
 from dsviz.grading._diagnosis.outline import Outline, code_of_classes
-from dsviz.grading._feedback.evidence import as_sentence, events_in_words, faults_in_words
+from dsviz.grading._feedback.evidence import (
+    as_sentence,
+    built_in_faults,
+    events_in_words,
+    faults_in_words,
+)
 from dsviz.grading._feedback.hint_fit import fits
 from dsviz.grading._feedback.report import Report
 from dsviz.grading.kit.explain import cause_in_another_process
-from dsviz.grading.lab import Cause, Classes, Failure, Lab, Mark
+from dsviz.grading.lab import Cause, Check, Classes, Failure, Lab, Mark
 
 Diagnose = Callable[[Failure], Cause | None]
 
@@ -49,14 +54,16 @@ class Reporter:
         events = events_in_words(
             case.scenario, trace, verdict, check.needs, outline, origin.events, self._users(blamed)
         )
+        step = step_of_run(lab, check)
+        run = f"seed {case.seed} in a run of step {step.number}, {case.name}" if step else str(case)
         report = Report(
             rule=rule.number if rule else None,
             title="a handler raised an exception"
             if verdict.check == "no errors"
             else verdict.title,
             violation=as_sentence(violation, trace),
-            run=str(case),
-            faults=faults_in_words(trace),
+            run=run,
+            faults=(*built_in_faults(case.scenario, verdict), *faults_in_words(trace)),
             events=() if verdict.check == budgets.NAME else events,  # no one event is to blame
             cause=cause,
             hint=hint,
@@ -66,7 +73,7 @@ class Reporter:
         timeless = verdict.at is not None and " ms" not in violation + cause
         when = f" at {verdict.at:,.0f} ms" if timeless else ""
         broken = f"Rule {rule.number} is broken{when}." if rule else ""
-        sentence = " ".join(filter(None, (f"{case}: {violation}", broken, cause, hint)))
+        sentence = " ".join(filter(None, (f"{run}: {violation}", broken, cause, hint)))
         mark = check.failed(sentence, case, trace, verdict, hint)
         return replace(mark, report=report, breach=lab.is_breach(check, verdict))
 
@@ -90,6 +97,11 @@ class Reporter:
                 return None
             self._causes[key] = self._diagnose(failure)
         return self._causes[key]
+
+
+def step_of_run(lab: Lab, check: Check) -> Step | None:
+    """Return the step whose runs a check repeats with the finished classes, if it does."""
+    return lab._guide.step(check._of_step.step or "") if lab._guide and check._of_step else None
 
 
 def _step_of(lab: Lab, cause: Cause) -> Step | None:

@@ -43,4 +43,4 @@ def limited_to(search: Search, kind: str) -> Search:
 
 def in_words(kinds: Collection[str]) -> str:
     """Return the labels of some kinds as a phrase."""
-    return ", together with ".join(LABELS[kind] for kind in kinds) or "no fault at all"
+    return ", together with ".join(LABELS[kind] for kind in kinds) or "no injected fault"

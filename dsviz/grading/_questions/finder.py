@@ -10,7 +10,7 @@ from random import Random
 
 from dsviz.check.verdict import Verdict
 from dsviz.grading._diagnosis.blame import with_classes
-from dsviz.grading._feedback.evidence import as_sentence, faults_in_words
+from dsviz.grading._feedback.evidence import as_sentence, built_in_faults, faults_in_words
 from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading._lab_data.recording import guide_of
 from dsviz.grading._questions import fault_kinds, rules
@@ -54,7 +54,7 @@ class Answer:
 
 @dataclass(frozen=True)
 class Question:
-    """If `answer` has faults, the changed code passes all of the checks' runs that have none."""
+    """If `answer` has kinds, the changed code passes all of the checks' runs that have none."""
 
     change: Change
     answer: Answer
@@ -283,7 +283,8 @@ class Finder:
         rule = self._rule(verdict)
         if rule is None or not played(check, unchanged, self._own_runs)[1].ok:
             return None
-        kinds, faults = kinds_of(case.scenario), faults_in_words(trace)
+        kinds = kinds_of(case.scenario)
+        faults = (*built_in_faults(case.scenario, verdict), *faults_in_words(trace))
         return Answer(rule, kinds, story, faults, check, case, trace, verdict)
 
 

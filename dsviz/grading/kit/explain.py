@@ -57,6 +57,7 @@ class FailingRun(NamedTuple):
     step: str | None = None  # a step may have the same name as a graded check
     version: int | None = None  # of the lab
     replays: tuple[str, Sequence[tuple[int, ...]]] | None = None  # if a search found it
+    of_step: int | None = None  # for finished classes in a step's run: its check's index
 
 
 def explain(lab: Lab, case: Case, trace: Trace, verdict: Verdict) -> str:
@@ -93,6 +94,7 @@ def cause_in_another_process(code: Mapping[str, str], failure: Failure) -> Cause
         step=check.step,
         version=version_of(lab),
         replays=check._replays,
+        of_step=lab.checks.index(check._of_step) if check._of_step else None,
     )
     try:
         asked = pickle.dumps(question)

@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from dsviz.grading._diagnosis.blame import Blame, in_this_process
 from dsviz.grading._notebook.lab_versions import in_version
+from dsviz.grading._search.judging import step_runs
 from dsviz.grading.kit.explain import FailingRun
 from dsviz.grading.lab import Case, Cause, Failure, lab_named
 from dsviz.grading.run import Runs, _first_violation, judged
@@ -32,6 +33,9 @@ def cause(question: FailingRun) -> Cause | None:
     if question.replays:
         name, recipes = question.replays
         check = next(one for one in lab._searches if one.name == name).replaying(check, recipes)
+    if question.of_step is not None:
+        step = lab.checks[question.of_step]
+        check = next(one for one in step_runs(lab, check) if one._of_step is step)
     with in_this_process(question.code, check) as (classes, _):
         nodes = {
             name: node if isinstance(node, Node) else classes[node.kind](**node.options)

@@ -7,13 +7,13 @@ from typing import Any
 
 from dsviz.check.random_search.workers import awaited
 from dsviz.errors import DsvizError
-from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._feedback.reporter import Reporter, step_of_run
 from dsviz.grading._in_kernel.step_classes import Cells
 from dsviz.grading._search.explorer import Explorer
-from dsviz.grading._search.judging import SAMPLE, last_hidden
+from dsviz.grading._search.judging import SAMPLE, last_hidden, step_runs
 from dsviz.grading._search.runs import Search, sample
 from dsviz.grading.lab import Check, Classes, Failure, Lab
-from dsviz.grading.run import run_check
+from dsviz.grading.run import Runs, run_check
 from dsviz.grading.sandbox._sleep import refusing_sleep
 from dsviz.lesson._lab import _frontend
 from dsviz.lesson._lab._check import code_in, counterexample_player, diagnosis
@@ -25,9 +25,13 @@ UPDATES = 100  # of a page's progress bar
 
 def show_search(lab: Lab, classes: Classes, seed: int, cells: Cells | None) -> Any:
     """Display the result of the search, and return a player of the failing run, if there is one."""
+    check = last_hidden(lab)
+    if check is None or not lab._searches:
+        raise DsvizError(f"lab {lab.slug} has no search")
     explorers = [(one, Explorer(one, lambda: classes, seed)) for one in lab._searches]
     with refusing_sleep(classes.values()):
-        made, replay = _first_failure(lab, explorers, seed)
+        made, replay = _first_failure(check, explorers, seed)
+    replay = replay or _failed_step(lab, check, classes)
     if replay is None:
         cut_short = sum(explorer.cut_short for _, explorer in explorers)
         _frontend.display(CheckResult(search_outcome(lab, made, seed, None, cut_short)))
@@ -35,17 +39,24 @@ def show_search(lab: Lab, classes: Classes, seed: int, cells: Cells | None) -> A
     code, failures = code_in(lab, cells, dict(classes)), list[Failure]()
     mark = run_check(lab, replay, classes, hidden=False, author=Reporter(code, failures.append))
     find_cause = diagnosis(lab, code, failures[0]) if failures else None
-    _frontend.display(CheckResult(search_outcome(lab, made, seed, mark), cause=find_cause))
+    outcome = search_outcome(lab, made, seed, mark, step=step_of_run(lab, replay))
+    _frontend.display(CheckResult(outcome, cause=find_cause))
     return counterexample_player(lab, mark)
 
 
+def _failed_step(lab: Lab, check: Check, classes: Classes) -> Check | None:
+    """Return the first of the steps' runs in which a grade would fail the finished classes."""
+    runs, author = Runs(), Reporter({})
+    for one in step_runs(lab, check):
+        if not run_check(lab, one, classes, False, runs=runs, author=author, explain=False).holds:
+            return one
+    return None
+
+
 def _first_failure(
-    lab: Lab, explorers: list[tuple[Search, Explorer]], seed: int
+    check: Check, explorers: list[tuple[Search, Explorer]], seed: int
 ) -> tuple[int, Check | None]:
     """Return the number of runs that were made, and a check that replays the one that failed."""
-    check = last_hidden(lab)
-    if check is None or not lab._searches:
-        raise DsvizError(f"lab {lab.slug} has no search")
     turns = [pair for pair in explorers for _ in range(pair[0].runs)]
     for made in _with_progress(range(1, len(turns) + 1), len(turns)):
         search, explorer = turns[made - 1]

@@ -85,7 +85,7 @@ def total_outcome(lab: Lab, marks: Sequence[Mark]) -> Outcome:
 
 
 def search_outcome(
-    lab: Lab, runs: int, seed: int, mark: Mark | None, cut_short: int = 0
+    lab: Lab, runs: int, seed: int, mark: Mark | None, cut_short: int = 0, step: Step | None = None
 ) -> Outcome:
     """Return the outcome of a search. `mark` is the replay of the run that failed, if one did."""
     if mark is None:
@@ -98,15 +98,18 @@ def search_outcome(
         )
         said_too = (cut, more) if cut_short else (more,)
         return Outcome("passed", f"The search found no violation in {runs:,} runs.", said_too)
+    run = f"a run of step {step.number}" if step else f"run {runs:,}"
     if mark.holds:
         said = (
             "Do your nodes share a class attribute or a global variable, or use the module "
             "`random` instead of `self.random`?"
         )
-        return Outcome("failed", f"Run {runs:,} failed, but passed when it was repeated.", (said,))
+        return Outcome(
+            "failed", f"{run.capitalize()} failed, but passed when it was repeated.", (said,)
+        )
     if mark.sentence.startswith(NOT_YET):
         return unfinished(None, mark.sentence.removeprefix(NOT_YET))
-    return _failure(lab, f"The search found a violation in run {runs:,}.", mark)
+    return _failure(lab, f"The search found a violation in {run}.", mark)
 
 
 def with_replacements(outcome: Outcome, others: Sequence[OtherAnswer]) -> Outcome:

@@ -39,6 +39,9 @@ class Server(Station):
     ill: tuple[float, float] = (0.0, 0.0)  # from when to when
     shows = ("queue",)
 
+    def _built_in_fault(self) -> tuple[str, float, float]:
+        return "replies with errors", *self.ill
+
     def on_work(self, msg: Message) -> None:
         if self.ill[0] <= self.now < self.ill[1]:
             self.reply(msg, "error", number=msg.number)
