@@ -114,11 +114,11 @@ test-weekly: $(DEV)
 
 test-extended: $(DEV)
 	@$(GET_ENGINES)
-	@TIER=extended $(RUN_TESTS) $(or $(STEPS),unit serial notebooks labs)
+	@TIER=extended $(RUN_TESTS) $(or $(STEPS),unit serial notebooks recorded labs)
 
 test-long: $(DEV)
 	@$(GET_ENGINES)
-	@TIER=all $(RUN_TESTS) $(or $(STEPS),lint unit serial notebooks labs long)
+	@TIER=all $(RUN_TESTS) $(or $(STEPS),lint unit serial notebooks recorded labs long)
 
 lint: $(DEV)
 	@$(INSIDE) PY="$(PY)" bash tests/run.sh lint

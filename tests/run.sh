@@ -111,6 +111,11 @@ notebooks() {
     nbval "course solutions" --nbval --nbval-sanitize-with tests/nbval.cfg
 }
 
+# Without its optional server, a lesson replays a recording.
+recorded() {
+    [ -n "$LESSON" ] || TIER=recorded "$PY" tests/without_tools.py bash tests/run.sh notebooks
+}
+
 # An unsolved lab has no outputs to compare: it must run to its end.
 labs() {
     nbval "labs" --nbval-lax
@@ -151,6 +156,7 @@ title() {
         unit) echo "tests: unit, property, golden, lab matrix" ;;
         serial) echo "tests: real engines, real browser" ;;
         notebooks) echo "notebooks: lessons and solutions, outputs compared" ;;
+        recorded) echo "notebooks: lessons without their optional servers" ;;
         long) echo "tests: the slow ones" ;;
         labs) echo "notebooks: labs/, unsolved, run to their end" ;;
         *) return 1 ;;
@@ -159,7 +165,7 @@ title() {
 
 [ $# -gt 0 ] || set -- lint unit serial notebooks labs
 for step in "$@"; do
-    title "$step" >/dev/null || { echo "no such step: $step (lint types javascript unit serial notebooks labs long)" >&2; exit 2; }
+    title "$step" >/dev/null || { echo "no such step: $step (lint types javascript unit serial notebooks recorded labs long)" >&2; exit 2; }
 done
 
 [ "$TIER" != quick ] || rm -f build/skipped-tests.txt # see tests/tiers.py

@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import sys
+import tomllib
 
 import pytest
 from cost import ROOT
@@ -17,9 +18,20 @@ def test_every_entry_exists(entry):
     assert not function or f"def {function}(" in (ROOT / path).read_text(encoding="utf-8")
 
 
-def test_every_lesson_is_quick():
-    lessons = [path.relative_to(ROOT).as_posix() for path in ROOT.glob("course/*.ipynb")]
-    assert {tier_of(f"{lesson}::Cell 1") for lesson in lessons} == {"quick"}
+def test_the_essential_lessons_are_quick_and_ci_runs_the_others_too():
+    paths = tomllib.loads((ROOT / "dsviz/concepts/paths.toml").read_text("utf-8"))["paths"]
+    for lesson in ROOT.glob("course/*.ipynb"):
+        is_essential = lesson.name[:2] in ("00", *paths["essentials"]["steps"])
+        assert tier_of(f"course/{lesson.name}::Cell 1") == ("quick" if is_essential else "extended")
+
+
+def test_only_a_lesson_with_an_optional_server_runs_a_second_time():
+    def repeated(tier):
+        lessons = (str(next(ROOT.glob(f"course/{n}-*"))) for n in ("01", "05", "06", "12"))
+        listed = run_tier(ROOT, tier, "-p", "nbval.plugin", "--nbval", "--co", *lessons)
+        return {line[:9] for line in listed.splitlines() if line.startswith("course/")}
+
+    assert (repeated("tools"), repeated("recorded")) == ({"course/06"}, {"course/12"})
 
 
 def run_tier(folder, tier, *options):

@@ -5,6 +5,7 @@ a test, and ``*`` is any concept. The most specific entry decides, and a test wi
 
 The tier ``tools`` repeats the quick tests that a missing tool can affect: those that the last
 quick run skipped, and those that would have fallen back on a recording or a weaker sandbox.
+The tier ``recorded`` has the extended lessons that need an optional server, to repeat without it.
 """
 
 from __future__ import annotations
@@ -49,9 +50,7 @@ WEEKLY = (
 )
 
 EXTENDED = (
-    "course/deep-dives",
-    "course/games",
-    "course/on-your-own",
+    "course",
     "labs",
     "solutions",
     "tests/concepts",
@@ -63,7 +62,34 @@ EXTENDED = (
     "tests/test_laws.py",
     "tests/test_texts.py",
     "tests/test_what_ifs.py",
-    # Every reference solution, three wrong answers to each lab, and the sandbox.
+    # What takes seconds: whole builds and releases, scans of every file, and new processes.
+    "tests/authoring",
+    "tests/browser/test_lesson.py::test_a_prediction_is_kept_and_shown_beside_the_outcome",
+    "tests/browser/test_lesson.py::test_the_quiz_by_keyboard_with_feedback_and_a_hint",
+    "tests/browser/test_player.py::test_lasso_makes_a_partition",
+    "tests/browser/test_player.py::test_plays_and_pauses_with_messages_moving",
+    "tests/check/linearizability_search/test_linearizability_budgets.py",
+    "tests/commands/test_hunt_command.py",
+    "tests/draw/test_captioned.py",
+    "tests/draw/test_film.py",
+    "tests/draw/test_same_as_player.py",
+    "tests/engines/kafka/test_kafka.py::test_a_manual_commit_is_where_the_next_one_goes_on",
+    "tests/engines/postgres/test_postgres.py::test_delay_and_cut_work_in_one_direction_of_one_link",
+    "tests/grading/test_release.py",
+    "tests/oncall/test_game_days.py",
+    "tests/oncall/test_pager.py",
+    "tests/sim/test_released_digests.py",
+    "tests/test_compatibility.py",
+    "tests/test_environment.py",
+    "tests/test_makefile.py",
+    "tests/test_offered.py",
+    "tests/test_retired_labels.py",
+    "tests/test_saved_answers.py",
+    "tests/test_slides.py",
+    "tests/widgets/test_lab_checks.py",
+    # Every reference solution, a right and three wrong answers to each lab, and the sandbox.
+    "tests/grading/test_labs.py::test_a_differently_built_answer_gets_every_point",
+    "tests/grading/test_step_runs.py",
     "tests/grading/test_labs.py::test_the_first_wrong_answer_fails_and_is_told_why",
     "tests/grading/test_labs.py::test_the_next_two_wrong_answers_fail_and_are_told_why",
     "tests/grading/test_labs.py::test_the_solution_gets_every_point",
@@ -79,7 +105,7 @@ EXTENDED = (
     "tests/grading/test_slips.py",
     "tests/classroom/test_student_package.py::test_no_file_has_an_answer",
     "tests/classroom/test_student_package.py::test_no_file_has_the_code_of_a_solution",
-    # Released names and saved files. Most such tests are quick.
+    # Released names and saved files.
     "tests/classroom/test_student_package.py::test_every_released_name_works_except_a_class_that_is_a_solution",
     "tests/grading/test_lab_versions.py::test_a_class_can_hand_in_both_versions",
     "tests/grading/test_lab_versions.py::test_the_checks_of_the_released_steps_pass",
@@ -114,23 +140,22 @@ EXTENDED = (
     "tests/browser/test_web_labs.py::test_a_stuck_learner_gets_marked_lines_hints_and_the_solution",
 )
 
-# The lessons, which are quick, run on all the real engines too.
 QUICK = (
+    # The lessons of "The essentials".
+    "course/00-start-here.ipynb",
+    "course/03-failover.ipynb",
+    "course/04-quorum.ipynb",
+    "course/05-idempotence.ipynb",
+    "course/06-load-balancing.ipynb",
+    "course/23-caching.ipynb",
     "labs/04-quorum",
-    "tests/browser/test_lesson.py::test_a_prediction_is_kept_and_shown_beside_the_outcome",
-    "tests/browser/test_lesson.py::test_the_quiz_by_keyboard_with_feedback_and_a_hint",
     "tests/browser/test_player.py::test_crash_by_click_changes_the_verdict",
-    "tests/browser/test_player.py::test_lasso_makes_a_partition",
-    "tests/browser/test_player.py::test_plays_and_pauses_with_messages_moving",
     "tests/classroom/test_gradebooks.py",
     "tests/classroom/test_moodle_files.py",
     "tests/engines/etcd/test_etcd.py::test_pause_resume_kill_and_restart_keep_what_was_acknowledged",
-    "tests/engines/kafka/test_kafka.py::test_a_manual_commit_is_where_the_next_one_goes_on",
-    "tests/engines/postgres/test_postgres.py::test_delay_and_cut_work_in_one_direction_of_one_link",
     "tests/engines/test_bystanders.py",
     "tests/grading/sandbox/test_isolation.py",
     "tests/grading/test_labs.py::test_the_solution_gets_every_point[04-quorum]",
-    "tests/grading/test_release.py",
     "tests/grading/test_submission.py",
     "tests/practice/test_rounds.py",
     "tests/real/test_redis.py::test_valkey_py",
@@ -157,23 +182,28 @@ def tier_of(name: str) -> str:
 
 
 @cache
+def _with_optional_server(root: Path, tier: str) -> set[str]:
+    found = (one for one in root.glob("course/*.ipynb") if OPTIONAL_ENGINE.search(one.read_bytes()))
+    return {name for one in found if tier_of(name := f"course/{one.name}") == tier}
+
+
+@cache
 def _needing_tools(root: Path) -> set[str]:
-    lessons = [
-        one for one in root.glob("course/*.ipynb") if OPTIONAL_ENGINE.search(one.read_bytes())
-    ]
     skipped = (root / SKIPPED).read_text(encoding="utf-8") if (root / SKIPPED).exists() else ""
-    return {*SANDBOXED, *(f"course/{one.name}" for one in lessons), *skipped.splitlines()}
+    return {*SANDBOXED, *_with_optional_server(root, "quick"), *skipped.splitlines()}
 
 
 def _is_selected(name: str, config: pytest.Config) -> bool:
     wanted = config.getoption("tier")
     if wanted == "tools":
         return any(_contains(entry, name) for entry in _needing_tools(config.rootpath))
+    if wanted == "recorded":
+        return name.partition("::")[0] in _with_optional_server(config.rootpath, "extended")
     return wanted in ("all", tier_of(name))
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    tiers = ["quick", "tools", "extended", "weekly", "all"]
+    tiers = ["quick", "tools", "extended", "recorded", "weekly", "all"]
     parser.addoption("--tier", choices=tiers, default="all")
 
 

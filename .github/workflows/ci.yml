@@ -37,7 +37,7 @@ jobs:
         include:
           - { part: quick, steps: "" }
           - { part: extended, steps: unit }
-          - { part: extended, steps: serial notebooks labs }
+          - { part: extended, steps: serial notebooks recorded labs }
     steps:
       - uses: actions/checkout@v6
         with:
