@@ -57,8 +57,8 @@ def draw_ground(stage: Stage, moment: Frame, emphasis: Emphasis = PLAIN) -> None
         text = fit(note, stage.box[2] - x, size, True)
         stage.sheet.text(x, y, text, size=size, bold=True, colour="fault", align="left")
     _draw_links(stage, moment, emphasis)
-    for wall in moment.walls:
-        draw_wall(stage, *wall, moment.edges)
+    for wall in sorted(moment.walls, key=lambda sides: -min(map(len, sides))):
+        draw_wall(stage, *wall, moment.edges, _is_only=len(moment.walls) == 1)
 
 
 NOTE = 20.0  # px above a stage for faults that hit links of every node

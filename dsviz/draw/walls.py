@@ -40,9 +40,13 @@ def boundary(
 
 
 def draw_wall(
-    stage: Stage, one: Sequence[str], other: Sequence[str], edges: _Edges | None = None
+    stage: Stage,
+    one: Sequence[str],
+    other: Sequence[str],
+    edges: _Edges | None = None,
+    _is_only: bool = True,
 ) -> None:
-    """Tint the two sides, the smaller one on top."""
+    """Tint the two sides, the smaller one on top. Of several partitions, only that one."""
     small, large = sorted((one, other), key=len)
     edges = None if edges is None else list(edges)
     for side, rest, fill, edge in (
@@ -51,7 +55,7 @@ def draw_wall(
     ):
         if side is large and len(stage.places) > 7 and len(side) > 4:  # it would look like pipes
             continue
-        if side:
+        if side and (_is_only or side is small):
             lines = [Path(line, closed=True) for line in _outline(stage, side, rest, edges)]
             stage.sheet.shape(Path.make_compound_path(*lines), fill=fill, edge=edge, width=1, z=-1)
 

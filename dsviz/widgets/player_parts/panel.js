@@ -175,7 +175,7 @@ function dataRow({ label, cells, solid = Infinity, markers = [], note, warning, 
   const marker = ([text, before], i) => (before > 1 && before * 2 >= cells.length
     ? h("span", { class: "ds-marker ds-before", role: "cell", style: `grid-area: ${i + 2} / 1 / auto / ${before + 2}` }, `${text} ▲`)
     : h("span", { class: "ds-marker", role: "cell", style: `grid-area: ${i + 2} / ${before + 2} / auto / -1` }, `▲ ${text}`));
-  const name = down ? [label, " ", h("span", { class: "ds-state" }, `(${down})`)] : [label];
+  const name = down ? [label, " ", h("span", { class: down === "down" ? "ds-state" : "ds-state ds-long" }, `(${down})`)] : [label];
   const remark = note ? h("span", { class: `ds-note${warning ? " ds-warning" : ""}`, role: "cell", style: `grid-column: ${cells.length + 2} / -1` }, note) : null;
   const parts = [...cells.map(entry), remark];
   return h("div", { class: `ds-data-row${down ? " ds-down" : ""}${dimmed ? " ds-dimmed" : ""}`, role: "row" },
