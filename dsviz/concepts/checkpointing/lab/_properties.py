@@ -18,12 +18,14 @@ from dsviz.trace import Event, Trace
 
 LABELS = {
     "sums are exact": "sums are exact",
+    "barriers start at 1": "barriers start at 1",
     "told is kept": "an announced checkpoint is durable",
     "goes on": "every barrier is announced",
     "offsets match": "the offsets match the barrier",
 }
 RULES = {
     "sums are exact": Rule(1),
+    "barriers start at 1": Rule(1, step_only=True),
     "goes on": Rule(2),
     "told is kept": Rule(3),
     "no errors": Rule(4),
@@ -106,7 +108,7 @@ def first_missing(trace: Trace) -> tuple[str, int] | None:
 
 def barriers_exist(trace: Trace) -> Verdict:
     """Check that no barrier 0 is announced."""
-    name = "sums are exact"
+    name = "barriers start at 1"
     for event in trace.select("deliver"):
         if event.node in RECIPIENTS and event.data.n < 1:
             said = f"op announced barrier {event.data.n} to {event.node}, but barriers start at 1"

@@ -20,6 +20,7 @@ from dsviz.concepts.database_sharding.lab._situations import (
     STRAGGLERS,
 )
 from dsviz.content._wording import feedback_text
+from dsviz.grading._checking.long_runs import eventual
 from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     Setting,
@@ -113,6 +114,7 @@ def all_are_answered(trace: Trace) -> Verdict:
     return Verdict(name, "ok", "Every request was answered.", label=label)
 
 
+@eventual
 @relies_on("faults", "operations")
 def copy_is_complete(trace: Trace) -> Verdict:
     """Check that s2 acknowledges what it has, and ends with as many entries as s1."""

@@ -163,10 +163,15 @@ def every_write_is_acknowledged(trace: Trace) -> Verdict:
     return _acknowledged(trace, _operations(trace, "write"))
 
 
-def acknowledges_without_faults(trace: Trace) -> Verdict:
-    """Check the writes of a run with no faults or failovers, which needs no time to recover."""
-    disturbed = trace.faults or any(step.sends("get_log_end") for step in timeline(trace))
-    return _acknowledged(trace, [] if disturbed else _operations(trace, "write"), "goes on")
+def accepted_writes_are_acknowledged(trace: Trace) -> Verdict:
+    """Check a run with one leader. During faults, it may shed writes before appending them."""
+    steps, writes = timeline(trace), _operations(trace, "write")
+    if any(step.what == "crash" or step.sends("get_log_end") for step in steps):
+        writes = []
+    elif trace.faults:
+        sent = repr([step.field("entries") for step in steps if step.sends("entries")])
+        writes = [op for op in writes if repr(op.value) in sent]
+    return _acknowledged(trace, writes, "goes on")
 
 
 @relies_on("write")

@@ -216,7 +216,7 @@ CHECKS = (
             promises.acked_records_survive,
             *SEMI_SYNCHRONOUS,
             checks.none_is_skipped,
-            checks.acknowledges_without_faults,
+            checks.accepted_writes_are_acknowledged,
         ),
         {"Replica": "SemiSyncLeader"},
         replace(LEADER_CRASHES, advice=_TEXT.hint("copies-at-ack")),

@@ -13,6 +13,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.trace import Trace
 
 LOGS = {1: 3, 2: 4, 3: 5}  # the number of partitions in each version
+ONCE = "each barrier is sent once"
 MARKED = "barriers separate the versions"
 WAITS = "a record waits for its barriers"
 

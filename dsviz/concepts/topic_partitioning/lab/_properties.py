@@ -108,6 +108,7 @@ RULES = {
     "goes on": Rule(4),
     "no errors": Rule(5),
     "comes to rest": Rule(5),
+    invariants.ONCE: Rule(6, step_only=True),
     invariants.MARKED: Rule(6, "Which partitions was the producer using before this version?"),
     invariants.WAITS: Rule(7),
 }

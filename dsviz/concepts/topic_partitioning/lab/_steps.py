@@ -85,9 +85,9 @@ def resizes_once(trace: Trace) -> Verdict:
             barrier = (one.data.dst, one.field("version"))
             if barrier in sent:
                 did = f"sent {barrier[0]} a second barrier for version {barrier[1]}"
-                return one.violates(invariants.MARKED, did, "although it already had that version")
+                return one.violates(invariants.ONCE, did, "although it already had that version")
             sent.add(barrier)
-    return Verdict(invariants.MARKED, "ok", "Each barrier was sent once.")
+    return Verdict(invariants.ONCE, "ok", "Each barrier was sent once.")
 
 
 def _few(records: Sequence[tuple[str, float]], *properties: Property, wait: float = 30) -> Setting:

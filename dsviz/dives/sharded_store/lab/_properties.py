@@ -198,7 +198,7 @@ RULES = {
     invariants.MOVED: Rule(
         5, "If the leader dies now, can the next one still count the old server?"
     ),
-    invariants.ADDS_FIRST: Rule(2, "Which of the two changes has to come first?"),
+    invariants.ADDS_FIRST: Rule(5, "Which of the two changes has to come first?"),
     invariants.CAUGHT_UP: Rule(2, "Had the new server caught up when it became a member?"),
     "goes on": Rule(2),
     "reads are near": Rule(4, "Does the leader answer at once while it has a lease?", cost=True),
