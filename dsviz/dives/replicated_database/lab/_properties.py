@@ -48,22 +48,27 @@ INVARIANTS = (
 *_LOG, _GOES_ON = promises.log(WITHIN)
 # The cash machine knows only a, and writes until the last fault ends.
 JUDGED = (*_LOG, relies_on("faults")(_GOES_ON), *INVARIANTS, reads_are_new)
+_ON_DISK = "If the power fails just after this message, what is on the disk?"
 RULES = {
-    "saved first": Rule(1, "If the power fails just after this message, what is on the disk?"),
+    "saved first": Rule(1, _ON_DISK),
+    steps.SAVED_BEFORE_OK: Rule(1, _ON_DISK, step_only=True),
     invariants.TRUE: Rule(1, "Which of these records came from the primary of this epoch?"),
     invariants.REMEMBERED: Rule(1, "When did its WAL or WAL epoch change, and was that saved?"),
     steps.KEEPS_WAL: Rule(1, "Were the WAL and its wal_epoch both up to date, saved, and kept?"),
     steps.KEEPS_EPOCH: Rule(1, "Did it adopt that epoch, and save it, before it sent the message?"),
     steps.TRUE_VOTE: Rule(1, "Which of the voter's two epochs says where its WAL came from?"),
     steps.RIGHT_LSN: Rule(
-        1, "The first record has LSN 1. Which LSN does this write's record have?"
+        1, "The first record has LSN 1. Which LSN does this write's record have?", step_only=True
     ),
     "no record twice": Rule(2),
     invariants.CONFIRMED: Rule(3, "Had a standby confirmed this record, in the current epoch?"),
     "goes on": Rule(4),
     ANSWERED: Rule(4),
     steps.ALL_ANSWERED: Rule(4),
-    steps.WAL_ANSWERED: Rule(4, "Which reply does this message need, and with which fields?"),
+    steps.PROMPT: Rule(4, step_only=True),
+    steps.WAL_ANSWERED: Rule(
+        4, "Which reply does this message need, and with which fields?", step_only=True
+    ),
     "acked records survive": Rule(5),
     search.COMPLETE: Rule(5, "Which of the two WALs did the candidate keep, and why?"),
     "what was read stays": Rule(5),

@@ -13,11 +13,13 @@ from dsviz.dives.lab_messages import Step, steps
 from dsviz.grading.kit import promises
 from dsviz.trace import Trace
 
+SAVED_BEFORE_OK = "saved before the acknowledgment"
 KEEPS_WAL = "a server has the WAL that it announced"
 KEEPS_EPOCH = "a server keeps its epoch"
 TRUE_VOTE = "a vote describes the voter's WAL"
 RIGHT_LSN = "a write is acknowledged with its LSN"
 ALL_ANSWERED = "every request is answered"
+PROMPT = "a write is acknowledged promptly"
 WAL_ANSWERED = "a standby answers the primary"
 ELECTED = "a primary has a vote for its epoch"
 REMEMBERS_COMMITS = "a known commit needs no wait"
@@ -148,8 +150,8 @@ def writes_are_prompt(trace: Trace) -> Verdict:
         if op.f == "write" and waited > PROMPTLY:
             said = f"{op.value} was acknowledged only after {waited:,.0f} ms, "
             said += "although a standby had confirmed it much earlier"
-            return promises.broken(ALL_ANSWERED, trace, said, op)
-    return Verdict(ALL_ANSWERED, "ok", "Every write was acknowledged promptly.")
+            return promises.broken(PROMPT, trace, said, op)
+    return Verdict(PROMPT, "ok", "Every write was acknowledged promptly.")
 
 
 def commits_are_remembered(trace: Trace) -> Verdict:

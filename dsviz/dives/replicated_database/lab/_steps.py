@@ -25,6 +25,7 @@ from dsviz.dives.replicated_database.lab._situations import (
     late_request,
 )
 from dsviz.dives.replicated_database.lab._step_properties import (
+    SAVED_BEFORE_OK,
     all_are_answered,
     commits_are_remembered,
     keeps_what_it_announced,
@@ -67,13 +68,17 @@ def _cut_off_standbys(at: float, duration: float) -> list[Fault]:
 _SAVED_FIRST = promises.saves_before_sending(
     "saved first",
     "state is saved before it is announced",
-    ("ok", "wal", "flushed", "request_vote", "vote"),
+    ("wal", "flushed", "request_vote", "vote"),
+)
+_SAVED_BEFORE_OK = promises.saves_before_sending(
+    SAVED_BEFORE_OK, "state is saved before it is acknowledged", ("ok",)
 )
 _COMMITTED = partial(reveals_only_what_is_safe, reads=False)
 _SURVIVE = promises.acked_records_survive
 
 WRITING = (
     promises.no_record_twice,
+    _SAVED_BEFORE_OK,
     _SAVED_FIRST,
     keeps_what_it_announced,
     _SURVIVE,
