@@ -219,12 +219,14 @@ RULES = {
     "saved first": Rule(6, "If the power fails just after this message, what is on the disk?"),
     "nothing in vain": Rule(4, cost=True),
     _step_properties.WRITES: Rule(
-        1, "Which results belong in this transaction, and under which id?"
+        1, "Which results belong in this transaction, and under which id?", step_only=True
     ),
-    _step_properties.SNAPSHOTS: Rule(2, "What does the worker remember from the barrier?"),
+    _step_properties.SNAPSHOTS: Rule(
+        2, "What does the worker remember from the barrier?", step_only=True
+    ),
     _step_properties.IDS: Rule(3, "What tells these two transactions apart?"),
     _step_properties.STARTS: Rule(
-        3, "What do the sources need to hear before they insert a barrier?"
+        3, "What do the sources need to hear before they insert a barrier?", step_only=True
     ),
     _step_properties.WAITS: Rule(4, "How much time has passed since the epoch began?", cost=True),
     _step_properties.NAMED: Rule(4, "Which of the four tasks have a transaction?", cost=True),
