@@ -146,17 +146,20 @@ def few_records(
     p1: Iterable[float],
     p2: Iterable[float] = (),
     reads: Iterable[float] = (),
+    reads_again: bool = False,
 ) -> Scenario:
     """Return a run whose logs fit into the picture. p1's first record is called p1-1.
 
     The producers send at the given times. Every broker is read at `reads`, and at the end.
+    `reads_again` adds reads after rule 5's deadline, which happen only if a grade extends the run.
     """
     nodes: dict[str, Node] = {}
     for name, times in (("p1", p1), ("p2", p2)):
         sends = [Op("produce", "log", f"{name}-{n}", "b1", at) for n, at in enumerate(times, 1)]
         if sends:
             nodes[name] = Producer(operations=tuple(sends), timeout=900.0)
-    asks = [Op("read", b, to=b, at=at) for at in (*reads, duration - 10) for b in BROKERS]
+    later = [duration + WITHIN + END] if reads_again else []
+    asks = [Op("read", b, to=b, at=at) for at in (*reads, duration - 10, *later) for b in BROKERS]
     nodes["reader"] = Reader(operations=tuple(asks), timeout=60.0)
     nodes |= {"ctl": Controller()} | dict.fromkeys(BROKERS, classes["KafkaBroker"]())
     return Scenario("a log on three brokers", nodes, duration, Network(2.0))

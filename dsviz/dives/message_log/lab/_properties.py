@@ -19,6 +19,11 @@ from dsviz.trace import Trace
 
 def nothing_is_lost(trace: Trace) -> Verdict:
     """Check that every running broker answers the final read with all acknowledged records."""
+    return reads_are_complete(trace, trace.duration - END)
+
+
+def reads_are_complete(trace: Trace, since: float) -> Verdict:
+    """Check that from `since` on, running brokers answer reads with all acknowledged records."""
     name, stopped = "nothing is lost", set[str]()
     for fault in sorted(trace.faults, key=lambda fault: fault.at):
         if isinstance(fault, Crash | PowerLoss):
@@ -27,7 +32,7 @@ def nothing_is_lost(trace: Trace) -> Verdict:
             stopped -= {fault.node}
     stored = [op for op in trace.history() if op.f == "produce" and op.status == "ok"]
     for read in (op for op in trace.history() if op.f == "read" and op.key not in stopped):
-        if (read.call_ms or 0.0) < trace.duration - END:
+        if (read.call_ms or 0.0) < since:
             continue
         if read.status != "ok":
             said = f"{read.key} was asked at {read.call_ms:,.0f} ms for its log"

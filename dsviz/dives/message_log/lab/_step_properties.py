@@ -6,11 +6,16 @@ from math import inf
 
 from dsviz.check.verdict import Verdict
 from dsviz.dives.lab_messages import steps
+from dsviz.dives.message_log.lab._cluster import END
+from dsviz.dives.message_log.lab._properties import reads_are_complete
+from dsviz.grading._checking.long_runs import eventual
 from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading.kit import (
     promises,
 )
 from dsviz.trace import Trace
+
+_LONGEST_RUN = 1000  # ms: no step's run lasts longer unless a grade extends it
 
 
 @relies_on("operations")
@@ -65,6 +70,16 @@ def all_are_acknowledged(trace: Trace) -> Verdict:
             said = f"{op.process} kept retrying {op.value}, but no broker ever acknowledged it"
             return promises.broken(name, trace, said, op)
     return Verdict(name, "ok", "Every record was acknowledged.")
+
+
+@eventual
+def nothing_stays_lost(trace: Trace) -> Verdict:
+    """Check the last reads of a step's run, which can end before rule 5's deadline."""
+    reads = [op.call_ms or 0.0 for op in trace.history() if op.f == "read"]
+    # A run that a grade has extended goes on long after its last reads.
+    is_extended = trace.duration > _LONGEST_RUN
+    end = max(reads, default=0.0) if is_extended else trace.duration - END
+    return reads_are_complete(trace, end)
 
 
 def replies_once(trace: Trace) -> Verdict:

@@ -31,6 +31,7 @@ from dsviz.dives.message_log.lab._step_properties import (
     all_are_acknowledged,
     fetches_after_records,
     high_watermark_never_falls,
+    nothing_stays_lost,
     offsets_are_right,
     only_b1_handles_requests,
     records_are_complete,
@@ -53,13 +54,14 @@ def _small(name: str, advice: str, duration: float, *faults: Fault, **times: Any
     """Return a situation whose logs fit into the picture. See `few_records` for the `times`."""
 
     def cluster(classes: Classes, seed: int, over: float) -> Scenario:
-        return few_records(classes, duration, **times)
+        return few_records(classes, duration, reads_again=True, **times)
 
     return Situation(name, advice, lambda at: faults, setting=replace(RUNS, cluster=cluster))
 
 
 def _step(id: str, cls: str, properties: tuple[Property, ...], *chosen: Situation) -> Check:
-    setting = replace(RUNS, promises=(no_errors, *properties))
+    judges = (nothing_stays_lost if one is nothing_is_lost else one for one in properties)
+    setting = replace(RUNS, promises=(no_errors, *judges))
     return step(id, setting, {"KafkaBroker": cls}, *chosen)
 
 
