@@ -27,6 +27,7 @@ from dsviz.concepts.offset_management.lab._situations import (
     SHARES,
 )
 from dsviz.content._wording import feedback_text
+from dsviz.grading._checking.long_runs import eventual
 from dsviz.grading.kit import (
     Setting,
     Situation,
@@ -57,6 +58,7 @@ def _without_revokes(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(made, nodes={**made.nodes, "log": log})
 
 
+@eventual
 def all_are_processed(trace: Trace) -> Verdict:
     """Check that every record of the short log has been processed by the end."""
     name, label, done = "goes on", "every record is processed", {m.offset for m in effects(trace)}
@@ -82,6 +84,7 @@ def no_record_is_skipped(trace: Trace) -> Verdict:
     return Verdict(name, "ok", "No record was skipped.")
 
 
+@eventual
 def partition_moves(trace: Trace) -> Verdict:
     """Check that the second consumer of the short log gets the partition."""
     name, label = "goes on", "the partition is handed over"
@@ -95,6 +98,7 @@ def partition_moves(trace: Trace) -> Verdict:
     return Verdict(name, "ok", "The partition was handed over.", label=label)
 
 
+@eventual
 def all_are_committed(trace: Trace) -> Verdict:
     """Check that the committed offset is at the end of the short log by the end of the run."""
     name, label = "goes on", "every record is committed"
