@@ -9,7 +9,7 @@ acknowledged has taken effect, and whether a merge since the last gossip survive
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
@@ -36,6 +36,18 @@ def follows_the_model(trace: Trace, vectors: bool = False, waits: bool = False) 
 
 def tags_are_kept(trace: Trace) -> Verdict:
     """Check in the gossip that each add makes a new tag, and each removal its tombstones."""
+    return next(
+        _tag_violations(trace), Verdict(invariants.NEW_TAG, "ok", "Every add had a new tag.")
+    )
+
+
+def tags_are_new(trace: Trace) -> Verdict:
+    """Check only for reused tags. A finished cart may gossip deltas, or need no tombstones."""
+    reused = (found for found in _tag_violations(trace) if found.check == invariants.NEW_TAG)
+    return next(reused, Verdict(invariants.NEW_TAG, "ok", "No tag was used twice."))
+
+
+def _tag_violations(trace: Trace) -> Iterator[Verdict]:
     makers: dict[Any, str] = {}  # by tag
     carts: dict[str, Mapping[Any, Any]] = defaultdict(dict)  # by replica: as last gossiped
     # By replica and item: the last change, with the cart and the used tags when it arrived
@@ -56,18 +68,18 @@ def tags_are_kept(trace: Trace) -> Verdict:
                 del changes[step.node][item]
                 if change.data.kind == "add":
                     tags = [tag for tag in added if added[tag] == item]
-                    if all(makers[tag] != step.node or tag in used for tag in tags):
+                    if not tags:
                         but = "but did not store it under any tag"
-                        if tags:
-                            but = f"but its tag {tags[-1]} was already used by {makers[tags[-1]]}"
-                        return change.violates(invariants.NEW_TAG, f"added {item}", but)
+                        yield change.violates(invariants.TAGGED, f"added {item}", but)
+                    elif all(makers[tag] != step.node or tag in used for tag in tags):
+                        but = f"but its tag {tags[-1]} was already used by {makers[tags[-1]]}"
+                        yield change.violates(invariants.NEW_TAG, f"added {item}", but)
                     continue
                 for tag, old in cart.items():
                     if old == item and tag not in tombstones:
                         but = f"but left no tombstone for its tag {tag}"
-                        return change.violates(invariants.TOMBSTONES, f"removed {item}", but)
+                        yield change.violates(invariants.TOMBSTONES, f"removed {item}", but)
             carts[step.node] = added
-    return Verdict(invariants.NEW_TAG, "ok", "Every add had a new tag.")
 
 
 class _Model:

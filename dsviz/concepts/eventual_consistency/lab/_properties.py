@@ -146,6 +146,7 @@ RULES = {
     invariants.NEW_TAG: Rule(
         1, "Is every add stored, under a tag that no replica can ever make a second time?"
     ),
+    invariants.TAGGED: Rule(1, "Does every add put its item in `self.added`?", step_only=True),
     invariants.NOT_LOST: Rule(
         2,
         "Follow the item's tag in the player. Was it stored under a new tag, and where does it "
@@ -158,7 +159,9 @@ RULES = {
         "merge keep it? A tombstone cancels one tag, not an item.",
     ),
     invariants.TOMBSTONES: Rule(
-        5, "The other replicas learn of a removal only from its tombstones, one for each tag."
+        5,
+        "The other replicas learn of a removal only from its tombstones, one for each tag.",
+        step_only=True,
     ),
     invariants.STAYS_REMOVED: Rule(
         5,

@@ -7,7 +7,11 @@ from functools import partial
 
 from dsviz.concepts.eventual_consistency.lab._cluster import SITES, Roams
 from dsviz.concepts.eventual_consistency.lab._invariants import replies_are_true
-from dsviz.concepts.eventual_consistency.lab._model import follows_the_model, tags_are_kept
+from dsviz.concepts.eventual_consistency.lab._model import (
+    follows_the_model,
+    tags_are_kept,
+    tags_are_new,
+)
 from dsviz.concepts.eventual_consistency.lab._situations import RUNS
 from dsviz.content._wording import feedback_text
 from dsviz.grading.kit import Situation, step
@@ -223,7 +227,7 @@ SAVING = (
     WAITING[0],
 )
 
-CARTS = (no_errors, follows_the_model, tags_are_kept)
+CARTS = (no_errors, follows_the_model, tags_are_kept, tags_are_new)
 VECTORS = (no_errors, partial(follows_the_model, vectors=True))
 SESSIONS = (no_errors, partial(follows_the_model, vectors=True, waits=True))
 
