@@ -58,6 +58,7 @@ RULES = {
     "what was read stays": Rule(5),
     "in order": Rule(5),
     "goes on": Rule(6),
+    "every record is stored": Rule(6, step_only=True),  # rule 6 exempts calls close to a fault
     "every flush is answered": Rule(9),
     "flushes": Rule(9, "Which records must a flush() wait for? Count those of blocked calls too."),
     "waits for company": Rule(4, "When may you send a batch that is not full?", cost=True),
