@@ -21,6 +21,8 @@ BEFORE = {"confirmed": "held", "released": "held", "refunded": "released"}
 SOON = 100  # ms within which everything is done that can be done
 ASKED = 40  # ms that a fault may take from an order which is to be charged all the same
 ONE_ANSWER = "an order has one answer"
+RECORDED = "every refusal is an event"
+REPLIED = "every change is answered"
 
 
 class Noted(NamedTuple):
@@ -327,10 +329,12 @@ JUDGED = (*PAID, one_mail_each)
 RULES = {
     "seats are sold once": Rule(1),
     ONE_ANSWER: Rule(2),
+    RECORDED: Rule(2, step_only=True),
     "seats wait for their money": Rule(3),
     "the money is right": Rule(4),
     "one mail for each order": Rule(5),
     "goes on": Rule(6),
+    REPLIED: Rule(6, step_only=True),
     "every order ends": Rule(6),
     "no errors": Rule(7),
     "comes to rest": Rule(7),

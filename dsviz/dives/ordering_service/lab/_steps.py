@@ -21,6 +21,9 @@ from dsviz.dives.ordering_service.lab._properties import (
     JUDGED,
     ONE_ANSWER,
     PAID,
+    RECORDED,
+    REPLIED,
+    SEATS,
     SOLD,
     SOON,
     confirmed_orders_paid,
@@ -102,18 +105,26 @@ def commands_are_answered(trace: Trace) -> Verdict:
         if row.data.id not in answered:
             said = f"{row.node} was asked at {row.time:,.0f} ms to change {row.data.order} to "
             said += f"{row.data.to}, and never answered ok"
-            return Verdict(name, "violated", said, trace.duration, (row.seq,), label=label)
+            return Verdict(REPLIED, "violated", said, trace.duration, (row.seq,), label=label)
     return Verdict(name, "ok", "Every command was answered.", label=label)
 
 
 def refusals_are_events(trace: Trace) -> Verdict:
-    """Check that an order is answered with `fail` only after its refused event."""
+    """Check that an order is answered with `fail` only after its refused event.
+
+    A grade does not need the event once every seat is confirmed, because none can become free.
+    """
+    verdict = Verdict(ONE_ANSWER, "ok", "Every refusal is an event.")
+    confirmed = [event.at for event in hall(trace) if event.what == "confirmed"]
     refused = {event.order: event.at for event in hall(trace) if event.what == "refused"}
     for op in (op for op in trace.history() if op.status == "fail"):
         if op.value not in refused or refused[op.value] > (op.return_ms or 0.0):
             said = f"{op.value} was told “fail” at {op.return_ms:,.0f} ms, without a refused event"
-            return broken(ONE_ANSWER, trace, said, op)
-    return Verdict(ONE_ANSWER, "ok", "Every refusal is an event.")
+            if sum(at <= (op.return_ms or 0.0) for at in confirmed) < SEATS:
+                return broken(ONE_ANSWER, trace, said, op)
+            if verdict.ok:
+                verdict = broken(RECORDED, trace, said, op)
+    return verdict
 
 
 def _small(promises: tuple[Property, ...], orders: Orders, until: float, **nodes: Any) -> Setting:
