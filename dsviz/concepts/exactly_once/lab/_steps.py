@@ -11,12 +11,13 @@ from dsviz.concepts.exactly_once.lab._cluster import cluster
 from dsviz.concepts.exactly_once.lab._properties import NO_ERRORS, OUTCOME
 from dsviz.concepts.exactly_once.lab._situations import DECIDES, REMEMBERS, RUNS, SEES
 from dsviz.content._wording import feedback_text
+from dsviz.grading._checking.long_runs import eventual
 from dsviz.grading.kit import (
     Setting,
     Situation,
     step,
 )
-from dsviz.grading.kit.promises import broken
+from dsviz.grading.kit.promises import acked_records_survive, broken
 from dsviz.grading.lab import Classes, Property
 from dsviz.sim.faults import Crash, Cut, Delay, Duplicate, Pause, PowerLoss, Restart
 from dsviz.sim.node import Op
@@ -55,9 +56,16 @@ def results_are_committed(trace: Trace) -> Verdict:
     return Verdict(name, "ok", "Every result was committed.", label=label)
 
 
+@eventual
+def results_survive(trace: Trace) -> Verdict:
+    """Check that the last read has every acknowledged result. A grade waits for that read."""
+    return acked_records_survive(trace)
+
+
 def _small(*ignored: str, reads: tuple[int, ...] = ()) -> Setting:
     protocol = partial(invariants.follows_the_protocol, ignored=ignored)
-    properties: tuple[Property, ...] = (NO_ERRORS, protocol, results_are_committed, *OUTCOME)
+    outcome = (results_survive if one is acked_records_survive else one for one in OUTCOME)
+    properties: tuple[Property, ...] = (NO_ERRORS, protocol, results_are_committed, *outcome)
     return replace(RUNS, cluster=partial(two_results, reads=reads), promises=properties, begin=0)
 
 
