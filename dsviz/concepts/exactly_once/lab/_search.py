@@ -68,7 +68,7 @@ def _run(classes: Classes, seed: int, over: float, last: list[float], end: float
         "app": OpenLoop(operations=tuple(writes), timeout=5000.0),
         "reader": OpenLoop(operations=tuple(reads), timeout=5000.0),
     }
-    return replace(run, nodes=nodes, duration=end)
+    return replace(run, nodes=nodes, duration=end + 30)  # for a slow answer to the last reads
 
 
 def transactions(classes: Classes, seed: int, over: float) -> Scenario:
