@@ -104,7 +104,9 @@ def test_a_run_without_faults_is_not_named_after_those_that_it_had():
     assert "Faults (seed 1):" in named.as_text()
 
 
-@pytest.mark.parametrize(("name", "has_outage"), [("m5_ejects_without_a_limit", True), ("takes_any", False)])
+@pytest.mark.parametrize(
+    ("name", "has_outage"), [("m5_ejects_without_a_limit", True), ("takes_any", False)]
+)
 def test_a_report_lists_the_outages_of_given_servers(name, has_outage):
     text = first_report(_marked(stored("wrong", "06-load-balancing", name), brief=True)).as_text()
     assert ("replies with errors from" in text) == has_outage

@@ -39,13 +39,13 @@ def faults_in_words(trace: Trace) -> tuple[str, ...]:
 def built_in_faults(scenario: Scenario, verdict: Verdict) -> tuple[str, ...]:
     """Return the outages that given nodes are configured with, which no list of faults shows."""
     until = scenario.duration if verdict.at is None else verdict.at
-    return tuple(
-        f"{name} {what} from {start:,.0f} to {end:,.0f} ms."
-        for name, node in scenario.nodes.items()
-        if hasattr(type(node), "_built_in_fault")
-        for what, start, end in [node._built_in_fault()]  # type: ignore[attr-defined]
-        if start < end and start <= until
-    )
+    sentences = []
+    for name, node in scenario.nodes.items():
+        if describe := getattr(type(node), "_built_in_fault", None):
+            what, start, end = describe(node)
+            if start < end and start <= until:
+                sentences.append(f"{name} {what} from {start:,.0f} to {end:,.0f} ms.")
+    return tuple(sentences)
 
 
 def as_sentence(text: str, trace: Trace) -> str:
