@@ -178,8 +178,9 @@ def test_both_forms_of_answers_are_found():
     assert files
     assert len(answers("wrong", "04-quorum")) == len(files) + len(listed)
     right = {one.name: one.cells for one in answers("right", SLUG)}
-    [file] = (CONCEPTS / SLUG / "right").glob("*.py")
-    assert read_answer(file).cells == right[file.stem]
+    files = [*(CONCEPTS / SLUG / "right").glob("*.py")]
+    assert files
+    assert all(read_answer(file).cells == right[file.stem] for file in files)
 
 
 # The search -----------------------------------------------------------------------------------

@@ -142,5 +142,6 @@ def step_runs(lab: Lab, check: Check, only: str | None = None) -> Iterator[Check
                 fixed_seeds=finished.fixed_seeds,
                 repeats=(),
                 _counts=is_graded,
+                _is_patient=True,
                 _of_step=step,
             )

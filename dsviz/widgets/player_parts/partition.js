@@ -24,7 +24,7 @@ function shortestLinks({ edges, spots }, side) {
 }
 
 /** Of several partitions, only the smaller sides are tinted: a larger one would cover the others. */
-export function drawPartition(ctx, stage, wall, isOnly) {
+export function drawPartition(ctx, stage, wall, isOnly = true) {
   const { spots, radius, c } = stage;
   const sides = sidesOf(wall, spots.length);
   const reach = radius + 15;

@@ -37,7 +37,7 @@ def follows_the_model(trace: Trace, vectors: bool = False, waits: bool = False) 
 def tags_are_kept(trace: Trace) -> Verdict:
     """Check in the gossip that each add makes a new tag, and each removal its tombstones."""
     return next(
-        _tag_violations(trace), Verdict(invariants.NEW_TAG, "ok", "Every add had a new tag.")
+        _tag_violations(trace), Verdict(invariants.TAGGED, "ok", "Every add had a new tag.")
     )
 
 

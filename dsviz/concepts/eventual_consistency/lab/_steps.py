@@ -152,6 +152,10 @@ BURYING = (
         alice=(add("milk", "a", 2), add("tea", "a", 8), remove("milk", "a", 25), read("a", 66)),
         bob=(remove("tea", "c", 28), read("b", 46), read("c", 66)),
     ),
+    _run(  # slow enough for a cart that holds its changes
+        _TEXT.name("gossip-crosses-removal"),
+        alice=(add("milk", "a", 2), remove("milk", "a", 65), read("a", 146)),
+    ),
 )
 COUNTING = (
     _run(_TEXT.name("change-gossiped"), alice=(add("milk", "a", 2),), bob=(read("b", 26),)),

@@ -185,7 +185,7 @@ def some_read_succeeds(trace: Trace) -> Verdict:
     if due and due[-1].time - due[0].time > LEASE and not served:
         wrong = "as the leader, but answered no read in the whole run with “ok”"
         return due[-1].violates(ANSWERED, "received “read”", wrong)
-    return Verdict(ANSWERED, "ok", "No leader failed all of its reads.")
+    return Verdict(ANSWERED, "ok", "No leader failed all of its reads.", label="a read succeeds")
 
 
 def answered_once(trace: Trace) -> Verdict:

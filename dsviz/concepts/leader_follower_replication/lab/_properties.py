@@ -63,6 +63,7 @@ RULES = {
     "what was read stays": Rule(4),
     "failed means absent": Rule(4),
     "goes on": Rule(5),
+    steps.ACCEPTED: Rule(5),
     steps.ANSWERED: Rule(
         5,
         "Follow this write in the player. Which is the first message that is missing?",

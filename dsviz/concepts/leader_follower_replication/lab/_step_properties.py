@@ -22,6 +22,7 @@ EXACT = "an ack covers exactly its message"
 ONLY_NEW = "confirmed entries are not sent again"
 ONCE = "a write is acknowledged once"
 ANSWERED = "writes are acknowledged"
+ACCEPTED = "accepted writes are acknowledged"
 CAUGHT_UP = "followers catch up"
 ONE_LEADER = "one leader in each epoch"
 SAVED_AT_ONCE = "a new epoch is saved at once"
@@ -171,7 +172,7 @@ def accepted_writes_are_acknowledged(trace: Trace) -> Verdict:
     elif trace.faults:
         sent = repr([step.field("entries") for step in steps if step.sends("entries")])
         writes = [op for op in writes if repr(op.value) in sent]
-    return _acknowledged(trace, writes, "goes on")
+    return _acknowledged(trace, writes, ACCEPTED)
 
 
 @relies_on("write")
