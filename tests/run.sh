@@ -51,12 +51,15 @@ tests() {
 }
 
 lint() {
-    local bad=0
+    local bad=0 checker
+    types >"$scratch/types" 2>&1 & # the slowest part, which uses only one core
+    checker=$!
     "$PY" -m ruff check . || bad=1
     "$PY" -m ruff format --check . || bad=1
-    types || bad=1
     javascript || bad=1
     anatomy || bad=1
+    wait $checker || bad=1
+    cat "$scratch/types"
     return $bad
 }
 

@@ -57,6 +57,9 @@ def test_the_notebooks_search_finds_what_the_grade_would(monkeypatch):
     [
         ("03-failover", "fails_every_read"),
         ("08-leader-follower-replication", "releases_only_the_last_write"),
+        ("08-leader-follower-replication", "does_not_save_an_adopted_epoch"),
+        ("16-consumer-groups", "never_joins_again"),
+        ("C-ordering-service", "keeps_a_finished_change"),
     ],
 )
 def test_a_harmful_mistake_still_fails_beside_a_relaxed_property(slug, name):

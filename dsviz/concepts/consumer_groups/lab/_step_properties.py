@@ -127,8 +127,8 @@ def everyone_is_told(trace: Trace) -> Verdict:
                 f"{member} had been running since {at:,.0f} ms, but had received no assign "
                 f"{missing} by {trace.duration:,.0f} ms"
             )
-            name = SPARE if member in spares else TOLD
-            return replace(broken(name, sentence, trace.duration), label=name)
+            label = SPARE if member in spares else TOLD
+            return replace(broken(TOLD, sentence, trace.duration), label=label)
     return Verdict(TOLD, "ok", "Every running member received the newest generation.", label=TOLD)
 
 
@@ -171,12 +171,10 @@ STEP_RULES = {
         "If your assignor has passed step 4, check that the target becomes the members' current "
         "assignment, and that each of them is sent its own share.",
     ),
-    SPARE: Rule(
-        5, "Every member needs an assign in each generation, even an empty one.", step_only=True
-    ),
     TOLD: Rule(
         5,
         "Every member needs an assign in each generation, even an empty one. A consumer that was "
         "removed joins again only when its heartbeat is answered with unknown.",
     ),
 }
+STEP_RULES[SPARE] = replace(STEP_RULES[TOLD], step_only=True)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
@@ -40,7 +40,6 @@ REMEMBERED = "the controller remembers its epoch"
 
 STEP_RULES = {
     ANSWERED: Rule(1, "Which fetches should get records, and which should be ignored?"),
-    SERVED: Rule(1, step_only=True),
     RECORDED: Rule(
         1, "The dictionary should have each follower's offset from this epoch only.", step_only=True
     ),
@@ -62,7 +61,7 @@ STEP_RULES = {
         "Refuse exactly when the ISR is below the minimum, and then do nothing else.",
         step_only=True,
     ),
-    REFUSED: Rule(9),
+    REFUSED: Rule(9, "After a refusal, do nothing else with that record."),
     REJOINED: Rule(6, "What does the leader do when a follower outside the ISR has caught up?"),
     REPEATED: Rule(
         5, "No new epoch has answered the proposal. What sends it again?", step_only=True
@@ -76,6 +75,7 @@ STEP_RULES = {
     ),
     REMEMBERED: Rule(7, "Was the new epoch in the state that you saved?"),
 }
+STEP_RULES[SERVED] = replace(STEP_RULES[ANSWERED], step_only=True)
 
 
 @dataclass
@@ -135,7 +135,8 @@ def fetches_are_answered(trace: Trace) -> Verdict:
         msg = step.data
         if step.receives("fetch") and msg.epoch == epoch.number and msg.id not in answered:
             did = f"received a fetch of epoch {msg.epoch} from {msg.src}"
-            return step.violates(SERVED, did, f"in epoch {epoch.number}, and did not answer it")
+            but = f"in epoch {epoch.number}, and did not answer it"
+            return replace(step.violates(ANSWERED, did, but), label=SERVED)
     return _ok(SERVED)
 
 
