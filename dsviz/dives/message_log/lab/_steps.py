@@ -77,7 +77,9 @@ COMMITTING = (
     *STORING,
     goes_on,
 )
-READING = (invariants.reveals_only_what_is_safe, *STORING, goes_on)
+# With only one follower cut off, the logs diverge, which a later step repairs.
+_SAFE = relies_on("faults")(partial(invariants.reveals_only_what_is_safe))
+READING = (_SAFE, *STORING, goes_on)
 COPYING = (readers_agree, *STORING, invariants.reveals_only_what_is_safe, goes_on)
 
 THREE_RECORDS = _small(*_TEXT.situation("three-records"), 200, p1=(50, 125), p2=(85,))
