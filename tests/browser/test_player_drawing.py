@@ -234,9 +234,16 @@ def test_only_messages_are_drawn_while_nothing_else_changes(watch: Any) -> None:
 def test_each_node_of_a_partition_stands_on_the_tint_of_its_side(watch: Any) -> None:
     setup = FAN.format(nodes=6, calls=5).replace("Player(Scenario", "player = Player(Scenario")
     inject = "from dsviz.sim.faults import Partition\nplayer.inject(Partition(('n1', 'n3'), at=6))"
-    player = watch(f"{setup}\n{inject}\nplayer")
-    player.scrub(8)
-    tints = player.root.evaluate(
+    second = "player.inject(Partition(('n5',), at=10))"
+    player = watch(f"{setup}\n{inject}\n{second}\nplayer")
+    one, other = "side_one", "side_other"
+    assert tints_at(player, 8) == [other, one, other, one, other, other]
+    assert tints_at(player, 12) == ["", one, "", one, "", one]
+
+
+def tints_at(player: Any, time: float) -> list[str]:
+    player.scrub(time)
+    return player.root.evaluate(
         """({ player: { stage, colours } }) => stage.spots.map(({ x, y }) => {
           const ratio = window.devicePixelRatio;
           const around = [0, 1, 2, 3, 4].map((turn) => {
@@ -247,8 +254,6 @@ def test_each_node_of_a_partition_stands_on_the_tint_of_its_side(watch: Any) -> 
           return ["side_one", "side_other"].filter((side) => around.includes(colours[side])).join();
         })"""  # noqa: E501
     )
-    assert [i for i, tint in enumerate(tints) if tint == "side_one"] == [1, 3]
-    assert tints.count("side_other") == 4
 
 
 def test_a_message_stays_on_its_link_wherever_its_label_goes(watch: Any) -> None:

@@ -122,6 +122,13 @@ def test_a_partition_tints_both_sides_and_names_the_smaller():
     assert not tints & fills(cluster(trace, 110))
 
 
+def test_several_partitions_tint_only_their_smaller_sides():
+    trace = run(Partition(("idle",), at=120), Partition(("c",), at=130, duration=30))
+    tints = {LIGHT["side_one"], LIGHT["side_other"]}
+    assert tints & fills(cluster(trace, 150)) == {LIGHT["side_one"]}
+    assert tints <= fills(cluster(trace, 170))
+
+
 def test_tombstones_and_shadowed_cells_differ_from_records():
     picture = scene(TRACE, (), stops(50))
     colors = [color_of(picture, word) for word in ("v1", "gone", "old")]

@@ -351,3 +351,20 @@ def test_the_sweeps_rules_can_fail(lesson):
     stopped._answer = replace(stopped._answer, down="")
     stopped._restarts, stopped._story = [Restart("a", at=150)], stopped._story[1:]
     assert [rule for rule in rules.RULES if not [*rule(future), *rule(stopped)]] == []
+
+
+@pytest.mark.parametrize(
+    ("labels", "message", "result"),
+    [
+        ({}, "“copy v1”", "returns nothing"),
+        ({"copy": "backup {value}", "ok": "done"}, "“backup v1”", "returns “done”"),
+    ],
+)
+def test_a_story_names_messages_as_the_picture_does(lesson, labels, message, result):
+    def names_the_read_too(trace):
+        return replace(copied(trace), operations=tuple(op.id for op in trace.history()))
+
+    scenario = replace(lesson(), checks=(names_the_read_too,), _labels={"messages": labels})
+    player = what_if(scenario, Cut("a", "b", at=0))
+    assert message in story(player)
+    assert result in story(player)
