@@ -170,6 +170,7 @@ def accepted_writes_are_acknowledged(trace: Trace) -> Verdict:
     if any(step.what == "crash" or step.sends("get_log_end") for step in steps):
         writes = []
     elif trace.faults:
+        # Searching the text works for entries of any shape, including malformed ones.
         sent = repr([step.field("entries") for step in steps if step.sends("entries")])
         writes = [op for op in writes if repr(op.value) in sent]
     return _acknowledged(trace, writes, ACCEPTED)

@@ -76,7 +76,8 @@ def all_are_acknowledged(trace: Trace) -> Verdict:
 def nothing_stays_lost(trace: Trace) -> Verdict:
     """Check the last reads of a step's run, which can end before rule 5's deadline."""
     reads = [op.call_ms or 0.0 for op in trace.history() if op.f == "read"]
-    # A run that a grade has extended goes on long after its last reads.
+    # A run that a grade has extended goes on long after its last reads. In any other run, an
+    # early read must not become the last one when a counterexample is shrunk.
     is_extended = trace.duration > _LONGEST_RUN
     end = max(reads, default=0.0) if is_extended else trace.duration - END
     return reads_are_complete(trace, end)
