@@ -6,10 +6,14 @@ import pytest
 from labtools import answers, guided_labs, notebook
 from search import failed_check, failed_step
 
+from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._search.judging import last_hidden
 from dsviz.grading.lab import lab_named
+from dsviz.grading.run import run_check
 from dsviz.grading.source import compiled, executed
 from dsviz.lesson._lab import _frontend
-from dsviz.lesson._lab._search import show_search
+from dsviz.lesson._lab._check import counterexample_player
+from dsviz.lesson._lab._search import _failed_step, show_search
 
 LAB = lab_named("12-producer-acks")
 
@@ -65,3 +69,19 @@ def test_the_notebooks_search_finds_what_the_grade_would(monkeypatch):
 def test_a_harmful_mistake_still_fails_beside_a_relaxed_property(slug, name):
     answer = stored("step_mistakes", name, slug)
     assert failed_step(answer.lab, answer.code()).breach
+
+
+@pytest.mark.parametrize(
+    ("name", "title"),
+    [
+        ("fails_every_read", "a run in which no fault is injected"),
+        ("adopts_the_epoch_after_saving", "loses power"),
+        ("ignores_a_retry", "retries one"),  # this run never had a fault
+    ],
+)
+def test_a_players_title_names_no_fault_that_shrinking_removed(name, title):
+    answer = stored("step_mistakes", name, "03-failover")
+    classes = executed(compiled(answer.code()))
+    check = _failed_step(answer.lab, last_hidden(answer.lab), classes)
+    mark = run_check(answer.lab, check, classes, False, author=Reporter({}))
+    assert title in repr(counterexample_player(answer.lab, mark))

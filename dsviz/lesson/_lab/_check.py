@@ -102,7 +102,7 @@ def player_of(
         trace, verdict = failure
         first = next((one for one in properties if one(trace) == verdict), None)
         properties, at = properties if first is None else (first,), verdict.at
-        if name == "no faults":  # which would read as praise
+        if case._faults_removed or name == "no faults":  # that name would read as praise
             name = "a run in which no fault is injected"
         if verdict.check == "no errors" and at is not None:
             node = trace.event(verdict.events[0]).node
