@@ -30,6 +30,7 @@ RELEASES = (
     "62c91224",
     "ab59f6c4",
     "8300e5bd",
+    "748643d1",
 )
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)

@@ -18,7 +18,16 @@ from dsviz.web.pages import cells_of
 from dsviz.web.retired import retired_cells
 
 RELEASED = Path(__file__).parent / "released"
-RELEASES = ("9be3350", "d798838", "13901e9", "b866c33c", "62c91224", "ab59f6c4", "8300e5bd")
+RELEASES = (
+    "9be3350",
+    "d798838",
+    "13901e9",
+    "b866c33c",
+    "62c91224",
+    "ab59f6c4",
+    "8300e5bd",
+    "748643d1",
+)
 ARCHIVES = {one: zipfile.Path(RELEASED / f"notebooks-{one}.zip") for one in RELEASES}
 PLAYERS = {one: json.loads((RELEASED / f"players-{one}.json").read_bytes()) for one in RELEASES}
 #: The notebooks that CI runs. Prefer rewritten ones, because no other test runs their old code.
@@ -35,6 +44,7 @@ QUICK = {
     "62c91224": ("course/your-path",),
     "ab59f6c4": ("course/on-your-own/on-call",),
     "8300e5bd": ("course/00-start-here",),
+    "748643d1": ("course/on-your-own/practice",),
 }
 #: References of 9be3350 had bugs that their grader missed. Today's finds them in these checks.
 BUGGY = {

@@ -202,6 +202,7 @@ QUICK = {
     "62c91224": ("02",),
     "ab59f6c4": ("03",),
     "8300e5bd": ("05",),
+    "748643d1": ("23",),
 }
 FINISHED = {
     one: json.loads(RELEASED.with_name(f"answers-{one}.json").read_text(encoding="utf-8"))

@@ -15,7 +15,16 @@ RELEASED = ROOT / "tests" / "released"
 #: d798838 has only the addresses.
 RECORDED = {
     one: json.loads((RELEASED / f"lessons-{one}.json").read_text(encoding="utf-8"))
-    for one in ("5eb8cae", "d798838", "13901e9", "b866c33c", "62c91224", "ab59f6c4", "8300e5bd")
+    for one in (
+        "5eb8cae",
+        "d798838",
+        "13901e9",
+        "b866c33c",
+        "62c91224",
+        "ab59f6c4",
+        "8300e5bd",
+        "748643d1",
+    )
 }
 LESSONS = RECORDED["5eb8cae"]
 #: The lessons whose old code CI runs. Add a lesson when you rewrite it.
@@ -25,6 +34,7 @@ QUICK = {
     "62c91224": ("10",),
     "ab59f6c4": ("03",),
     "8300e5bd": ("05",),
+    "748643d1": ("23",),
 }
 HUNTS = json.loads((RELEASED / "hunts-version1.json").read_text(encoding="utf-8"))
 
@@ -87,7 +97,8 @@ def test_a_link_to_a_solved_challenge_still_wins(slug):
     + lessons_of("b866c33c", "04")
     + lessons_of("62c91224", "08")
     + lessons_of("ab59f6c4", "03")
-    + lessons_of("8300e5bd", "05"),
+    + lessons_of("8300e5bd", "05")
+    + lessons_of("748643d1", "23"),
 )
 def test_a_link_to_a_challenge_of_version_2_still_wins(release, slug):
     player = adversary(slug, link=RECORDED[release][slug]["link"])

@@ -61,7 +61,14 @@ def test_the_released_solution_gets_every_point(lab):
 
 
 #: The releases with labs of version 2, and the labs that CI grades.
-QUICK = {"13901e9": ("07",), "b866c33c": ("00",), "62c91224": (), "ab59f6c4": (), "8300e5bd": ()}
+QUICK = {
+    "13901e9": ("07",),
+    "b866c33c": ("00",),
+    "62c91224": (),
+    "ab59f6c4": (),
+    "8300e5bd": (),
+    "748643d1": (),
+}
 SOLUTIONS = {
     one: zipfile.Path(ROOT / "tests" / "released" / f"notebooks-{one}.zip", "solutions/")
     for one in QUICK
