@@ -2,7 +2,9 @@
 
 import nbformat
 from labtools import ROOT
+from notebook_tab import expect
 
+LAB = "00-your-first-node/00-your-first-node.ipynb"
 LOOK = """
 const view = content.outerNode.getBoundingClientRect();
 const place = (node) => {
@@ -34,12 +36,22 @@ def shipped(path):
     return nbformat.read(ROOT / path, 4)
 
 
+def solved_lab():
+    """Return lab 00 with two answers filled in, and its cells up to the second check."""
+    notebook = shipped(f"labs/{LAB}")
+    answers = {cell.id: cell.source for cell in shipped(f"solutions/{LAB}").cells}
+    for cell in notebook.cells:
+        cell.source = answers[cell.id] if cell.id in ("reply", "send") else cell.source
+    return notebook, notebook.cells[:10]
+
+
 class Learner:
     """Notes after each action which texts and outputs are on the screen."""
 
     def __init__(self, tab):
         self.tab, self.page = tab, tab.page
         self.tops, self.bottoms = set(), set()
+        self.stops = 0  # that it has seen, in players that have several
         tab.js("content.widgets.forEach(one => one.node.dataset.id = one.model.id)")
         self.look()
 
@@ -49,6 +61,17 @@ class Learner:
     @property
     def selected(self):
         return self.tab.js("return content.activeCell.model.id")
+
+    @property
+    def focus(self):
+        return self.page.locator(":focus")
+
+    def is_inside(self, id):
+        """Whether the focus is in one of a cell's widgets."""
+        return self.cell(id).locator(":is(.ds-kit, .ds-player):focus-within").count() > 0
+
+    def has_output(self, id):
+        return self.tab.js("return cell.model.outputs?.length", id)
 
     @property
     def offset(self):
@@ -109,7 +132,58 @@ class Learner:
         self.reach(self.cell(id).get_by_role("button", name=label).first)
 
     def select(self, id):
-        self.reach(self.cell(id).locator(".jp-InputArea-prompt:visible"))
+        self.reach(self.cell(id).locator(".jp-Cell-inputWrapper"), (0.04, 0.5))  # at its prompt
 
     def click_run(self):
         self.click(self.page.locator("[data-command='notebook:run-cell-and-select-next']").first)
+
+    def assert_all_was_seen(self, cells):
+        texts = {cell.id for cell in cells if cell.cell_type == "markdown"}
+        assert not texts - (self.tops & self.bottoms)
+        assert self.page.locator("[data-mime-type$='.error']").count() == 0
+
+    def read(self, cells):
+        """Go through these cells with Shift+Enter, and type an answer to each prediction."""
+        for cell in cells:
+            if cell.cell_type == "code":
+                self._read_output(cell.id)
+            for _ in range(8):  # a long text takes several pages
+                if self.selected == cell.id:
+                    self.press("Shift+Enter")
+            assert self.selected != cell.id
+        self.assert_all_was_seen(cells)
+
+    def _read_output(self, id):
+        place = self.cell(id)
+        if self.selected == id and not self.is_inside(id):
+            self.press("Shift+Enter")
+        elif not self.is_inside(id):  # a prediction has shown it, along with its result
+            assert not self.tab.js("return cell.outputHidden", id), id
+            return
+        assert self.sees(id) or not self.has_output(id), id
+        assert self.is_inside(id) == bool(place.locator(".ds-kit, .ds-player").count()), id
+        if place.locator(".ds-player[data-guiding]").count():
+            self._watch(place.locator(".ds-player").first)
+        if place.get_by_role("button", name="Save prediction").count():
+            self._predict(place)
+
+    def _watch(self, player):
+        stops = player.locator(".ds-number")
+        for number in range(stops.count()):
+            if number:
+                self.press("Shift+Enter")
+            expect(stops.nth(number)).to_have_attribute("aria-pressed", "true", timeout=5000)
+            expect(player.locator(".ds-next")).to_be_focused(timeout=5000)
+            expect(player.locator(".ds-narration")).to_be_in_viewport(ratio=0.99, timeout=5000)
+            self.stops += 1
+
+    def _predict(self, place):
+        result = place.locator("xpath=following::*[contains(@class, 'dk-outcome')]").first
+        assert not result.count() or not result.is_visible()
+        if lowest := self.focus.get_attribute("min"):
+            self.page.keyboard.type(lowest)
+        else:
+            self.press("Tab", "ArrowUp")  # an option, or a point of a plot
+        self.press("Shift+Enter")
+        expect(result).to_contain_text("You predicted")
+        expect(result).to_be_focused()

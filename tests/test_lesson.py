@@ -41,7 +41,7 @@ def test_a_reason_may_stand_in_the_lesson_s_file_where_nobody_reads_it_too_early
 def test_a_number_is_kept_and_compared():
     form = lesson.predict("x/E1", "How many?", unit="%")
     form.commit(90)
-    assert form.state()["said"] == "Saved: 90 %. The result is in the next cell."
+    assert form.state()["said"] == "Saved: 90 %. The result is below."
     assert repr(lesson.reveal("x/E1", 43.9, unit="%")) == (
         "You predicted 90 %, which is too high by 46.1.\nObserved: 43.9 %"
     )

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 from labtools import ROOT
 
-from dsviz._resume import plan, reply_to, stale_checks
+from dsviz._resume import catch_up, drafts_of_checks, needs_of_checks, plan, reply_to
 from dsviz.engines import Postgres
 from dsviz.grading._notebook.check_records import output_metadata
 
@@ -62,12 +62,16 @@ class Notebook:
                 exec(self.sources[id], self.names)
         return printed.getvalue()
 
-    def resume(self, id):
-        """Return the cells that Continue runs, and what the last one prints."""
+    def ask(self, name, argument):
         notebook = {"metadata": {}, "cells": [cell(*one) for one in self.sources.items()]}
         history = SimpleNamespace(input_hist_raw=["", *self.history])
         shell = SimpleNamespace(history_manager=history, user_ns=self.names)
-        chosen = reply_to(json.dumps(["plan", notebook, id]), shell).cells
+        return reply_to(json.dumps([name, notebook, argument]), shell).data
+
+    def resume(self, id):
+        """Return the cells that Continue runs, and what the last one prints."""
+        chosen = self.ask("plan", id)["cells"]
+        self.ask("stop_servers", chosen)
         return chosen, self.run(*chosen)
 
     def in_order(self, id):
@@ -170,10 +174,63 @@ def test_a_server_is_taken_through_its_cells_and_started_again_if_it_is_past_the
     assert notebook.resume("engine-back") == (section, back)  # it was stopped
     assert notebook.resume(section[1]) == (section[:2], split)
     running = notebook.names["pg"]
+    assert notebook.ask("plan", section[1])["cells"] == section[:2]
+    assert notebook.ask("catch_up", section[1])["cells"] == section[1:2]
+    assert not running.stopped  # deciding changes nothing
     assert notebook.resume(section[1]) == (section[:2], split)
     assert running.stopped
     assert notebook.resume("engine-back") == (section[2:], back)
     assert not {"engine-start"} & set(plan({"metadata": {}, "cells": cells}, "engine-valkey").cells)
+
+
+@pytest.mark.parametrize(
+    ("sources", "before", "expected"),
+    [
+        (["a = 1", "b = 2", "print(a)"], "", "02"),
+        (["a = []", "a.append(1)", "print(a)"], "", "012"),
+        (["def f():\n    return k", "k = 5", "print(f())"], "0", "12"),
+        (["from math import *", "print(pi)"], "", "01"),
+        (["import math\na = 1", "import math", "print(a, math)"], "1", "02"),
+        (["from math import pi\na = 1", "from math import pi", "print(a, pi)"], "1", "02"),
+        # The kernel has the names, or no cell above would help.
+        (["a = 1", "a = 2", "print(a)"], "0", "2"),
+        (["a = []", "a.append(1)", "print(a)"], "0", "2"),
+        (["a = 1", "print(typo)"], "", "1"),
+        (["from math import *", "b = 2", "print(typo)"], "0", "2"),
+        (["print(1)", "print(later)", "later = 1"], "", "1"),
+    ],
+)
+def test_running_one_cell_adds_others_only_for_a_missing_name(sources, before, expected):
+    notebook = Notebook({str(n): source for n, source in enumerate(sources)})
+    if before:
+        notebook.run(*before)
+    assert notebook.ask("catch_up", expected[-1])["cells"] == list(expected)
+
+
+@pytest.mark.parametrize(
+    ("first", "own", "loss"),
+    [
+        ("a = b = 1", "b = 5", "would replace the variable b"),
+        ("from math import pi as a, e", "e = 5", "would replace the variable e"),
+        ("from math import *\na = 1", "tau = 5", "would replace the variable tau"),
+        ("import json\na = 1", "json = 5", "would replace the variable json"),
+        ("!rm notes.txt\na = 1", "b = 5", "runs a shell command"),
+    ],
+)
+def test_running_one_cell_harms_nothing_in_the_kernel(first, own, loss):
+    notebook = Notebook({"first": first, "target": "print(a)", "own": own})
+    notebook.run("own")
+    found = notebook.ask("catch_up", "target")
+    assert (found["cells"], found["culprit"]) == ([], "first")
+    assert loss in found["problem"]
+
+
+def test_running_one_cell_repeats_no_other():
+    notebook = Notebook({"first": "a = 1", "target": "print(a)"})
+    notebook.run("first")
+    del notebook.names["a"]
+    assert "has already run" in notebook.ask("catch_up", "target")["problem"]
+    assert notebook.resume("target") == (["first", "target"], "1\n")
 
 
 def test_no_grade_is_started():
@@ -257,14 +314,43 @@ def test_an_answer_brings_what_its_check_needs_but_not_the_check():
     assert Work().plan("deduplicate").cells == [*OWN[:3], "send", "retry", "deduplicate"]
 
 
-def test_an_edit_makes_only_the_checks_that_need_it_stale():
+def test_a_check_needs_what_it_has_tested_even_during_an_edit():
     work = Work()
     for one in work.cells:
         one["last_source"] = one["source"]
-    checks = ["check-reply", "check-send"]
-    assert stale_checks(work.notebook, checks).cells == []
     work["send"]["source"] = "class BasicCl"
-    assert stale_checks(work.notebook, checks).cells == ["check-send"]
+    needs = needs_of_checks(work.notebook, ["check-reply", "check-send"])
+    assert needs == {"check-reply": OWN[:3], "check-send": [*OWN[:3], "send"]}
+
+
+@pytest.mark.parametrize(
+    ("source", "checked", "is_named"),
+    [
+        (DRAFT, ["reply", "added"], True),
+        (DRAFT, ["added", "reply"], False),
+        (PATCH, ["reply", "added"], False),
+    ],
+)
+def test_a_draft_is_named_if_it_would_be_tested(source, checked, is_named):
+    work = Work()
+    work.add(source, after="reply")
+    work.passes_with(*checked)
+    drafts = drafts_of_checks(work.notebook, ["check-reply", "submit"])
+    assert {id: found[0] for id, found in drafts.items()} == (
+        {"check-reply": "added"} if is_named else {}
+    )
+
+
+def test_running_a_check_adds_what_continue_runs_or_gives_its_advice():
+    work = Work()
+    work.add(DRAFT, after="reply")
+    work.passes_with("added", "reply")
+    assert catch_up(work.notebook, "check-reply").cells == OWN
+    work = Work()
+    work.add(DRAFT, after="check-send")
+    work.passes_with("reply", "added")
+    assert catch_up(work.notebook, "check-reply") == plan(work.notebook, "check-reply")
+    assert catch_up(work.notebook, "check-reply").culprit == "added"
 
 
 def test_given_code_does_not_need_the_later_step_that_it_mentions():

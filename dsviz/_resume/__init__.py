@@ -1,4 +1,4 @@
-"""Chooses the cells that *Continue* runs to make a saved view live.
+"""Chooses the cells that *Continue* runs to make a saved view live, or Shift+Enter adds.
 
 Nothing here may import `dsviz.lesson`, which has to be imported by a cell to count cells correctly.
 """
@@ -8,12 +8,13 @@ from __future__ import annotations
 import ast
 import json
 import re
-from collections.abc import Container, Sequence
+from collections.abc import Container, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
 
 from dsviz._resume.cells import CodeCell, Kernel, UnclearError
 from dsviz._resume.lesson import cells_in_lesson, servers_started_by
+from dsviz._resume.missing import lacks_a_name, loss_from
 
 _GRADES = re.compile(r"^\s*[%!].*\bdsviz grade\b", re.MULTILINE)
 _SHELL_MAGIC = re.compile(
@@ -30,17 +31,22 @@ class Plan:
     problem: str = ""
     culprit: str = ""
 
+
+@dataclass
+class Reply:
+    """Data that IPython sends to the extension as JSON."""
+
+    data: dict[str, Any]
+
     def _repr_json_(self) -> dict[str, Any]:
-        return asdict(self)
+        return self.data
 
 
 def plan(
     notebook: dict[str, Any], id: str, history: Sequence[str] = (), names: Container[str] = ()
 ) -> Plan:
     """Return what to run for a cell, in a kernel that has run `history` and has these variables."""
-    cells = _code_cells(notebook)
-    target = next(cell for cell in cells if cell.id == id)
-    kernel = Kernel([source.strip() for source in history], names)
+    cells, target, kernel = _situation(notebook, id, history, names)
     try:
         if (notebook["metadata"].get("dsviz") or {}).get("lab"):
             from dsviz._resume.lab import cells_in_lab  # a lesson need not wait for the grader
@@ -59,6 +65,31 @@ def plan(
     return Plan([cell.id for cell in chosen])
 
 
+def catch_up(
+    notebook: dict[str, Any], id: str, history: Sequence[str] = (), names: Container[str] = ()
+) -> Plan:
+    """Return what Shift+Enter runs: the `plan` if the cell lacks a name, or else only that cell.
+
+    Nobody has asked for the other cells, so they must leave the kernel's contents alone.
+    """
+    cells, target, kernel = _situation(notebook, id, history, names)
+    if not lacks_a_name(cells, target, kernel):
+        return Plan([id])
+    found = plan(notebook, id, history, names)
+    for cell in cells:
+        if cell.id in found.cells[:-1] and (loss := loss_from(cell, kernel)):
+            return Plan([], f"This needs {cell}, which {loss}. Continue does that.", cell.id)
+    return found
+
+
+def _situation(
+    notebook: dict[str, Any], id: str, history: Sequence[str], names: Container[str]
+) -> tuple[list[CodeCell], CodeCell, Kernel]:
+    cells = _code_cells(notebook)
+    target = next(cell for cell in cells if cell.id == id)
+    return cells, target, Kernel([source.strip() for source in history], names)
+
+
 def _risk_in(cell: CodeCell) -> str:
     """Return what a cell does that cannot be undone, if anything."""
     calls = (node for node in ast.walk(ast.parse(cell.python)) if isinstance(node, ast.Call))
@@ -69,17 +100,32 @@ def _risk_in(cell: CodeCell) -> str:
     return "runs a shell command" if is_magic or any(map(_SHELL_CALL.match, functions)) else ""
 
 
-def stale_checks(notebook: dict[str, Any], checks: Sequence[str]) -> Plan:
-    """Return those of a lab's checks that need a cell which was edited after it last ran."""
+def needs_of_checks(notebook: dict[str, Any], checks: Sequence[str]) -> dict[str, list[str]]:
+    """Return the ids of the cells that each of a lab's checks has tested."""
     from dsviz._resume.lab import needs_in_lab
 
-    edited = {cell.id for cell in _code_cells(notebook) if cell.is_edited}
     # A half-typed edit may define nothing, so the code that ran says what a check needs.
     as_run = [
         cell | {"source": cell.get("last_source", cell["source"])} for cell in notebook["cells"]
     ]
     needed = needs_in_lab(notebook["metadata"], _code_cells({"cells": as_run}), checks)
-    return Plan([id for id, cells in needed.items() if any(cell.id in edited for cell in cells)])
+    return {id: [cell.id for cell in cells] for id, cells in needed.items()}
+
+
+def drafts_of_checks(notebook: dict[str, Any], checks: Sequence[str]) -> dict[str, list[str]]:
+    """Return the id and name of a cell that each check would test in place of a step's own."""
+    from dsviz._resume.lab import drafts_in_lab
+
+    drafts = drafts_in_lab(notebook["metadata"], _code_cells(notebook), checks)
+    return {id: [cell.id, str(cell)] for id, cell in drafts.items()}
+
+
+def stop_servers(notebook: dict[str, Any], ids: Container[str], names: Mapping[str, Any]) -> None:
+    """Stop the servers that these cells start again. They would keep running, without a name."""
+    chosen = [cell for cell in _code_cells(notebook) if cell.id in ids]
+    for server in map(names.get, servers_started_by(chosen)):
+        if getattr(server, "stopped", True) is False:
+            server.stop()
 
 
 def _code_cells(notebook: dict[str, Any]) -> list[CodeCell]:
@@ -87,15 +133,15 @@ def _code_cells(notebook: dict[str, Any]) -> list[CodeCell]:
     return [CodeCell(place, data) for place, data in enumerate(code)]
 
 
-def reply_to(request: str, shell: Any) -> Plan:
-    """Answer ``labextension/lib/resume.js``."""
+def reply_to(request: str, shell: Any) -> Reply:
+    """Answer ``labextension/lib/planner.js``. Only `stop_servers` changes anything."""
     name, notebook, argument = json.loads(request)
-    if name == "stale_checks":
-        return stale_checks(notebook, argument)
-    found = plan(notebook, argument, shell.history_manager.input_hist_raw[1:], shell.user_ns)
-    # A server that is started again would leave the earlier one running, without a name.
-    chosen = [cell for cell in _code_cells(notebook) if cell.id in found.cells]
-    for server in map(shell.user_ns.get, servers_started_by(chosen)):
-        if getattr(server, "stopped", True) is False:
-            server.stop()
-    return found
+    if name == "stop_servers":
+        stop_servers(notebook, argument, shell.user_ns)
+        return Reply({})
+    if name in ("plan", "catch_up"):
+        choose = plan if name == "plan" else catch_up
+        history = shell.history_manager.input_hist_raw[1:]
+        return Reply(asdict(choose(notebook, argument, history, shell.user_ns)))
+    describe = {"needs_of_checks": needs_of_checks, "drafts_of_checks": drafts_of_checks}[name]
+    return Reply(describe(notebook, argument))

@@ -48,6 +48,10 @@ class Kernel(NamedTuple):
     history: Sequence[str]
     names: Container[str]
 
+    def has_run(self, cell: CodeCell) -> bool:
+        """Whether a cell has run, even if it has been edited since."""
+        return cell.is_edited or cell.source.strip() in self.history
+
     def still_to_run(
         self, needed: Sequence[CodeCell], target: CodeCell, cells: Sequence[CodeCell]
     ) -> list[CodeCell]:

@@ -56,6 +56,22 @@ def needs_in_lab(
     return {cell.id: choice.needed_by(cell) for cell in cells if cell.id in ids}
 
 
+def drafts_in_lab(
+    metadata: dict[str, Any], cells: list[CodeCell], ids: Container[str]
+) -> dict[str, CodeCell]:
+    """Return a prerequisite that replaces a step's own answer, for each cell that has one."""
+    lab = lab_named(metadata["dsviz"]["lab"])
+    places = lab.classes | {one.variable: one.cell for one in lab.questions}
+    present = {cell.id for cell in cells}
+
+    def is_draft(cell: CodeCell) -> bool:
+        steps = {places[name] for name in cell.assigns & places.keys()} & present
+        return bool(steps) and cell.id not in {"given", *places.values()}
+
+    needed = needs_in_lab(metadata, cells, ids)
+    return {id: cell for id, found in needed.items() for cell in found if is_draft(cell)}
+
+
 def _text(one: Statement) -> str:
     return ast.dump(one.node)
 

@@ -123,7 +123,7 @@ def test_a_prediction_is_kept_and_shown_beside_the_outcome(lesson: Any) -> None:
     page = lesson("idea-code", "e2-predict", "e2-reveal", "e2-watch").page
     page.get_by_label("Ann: v2, Bob: v1").check()
     page.get_by_role("button", name="Save prediction").click()
-    page.get_by_text("The result is in the next cell").first.wait_for()
+    page.get_by_text("The result is below").first.wait_for()
     page.evaluate("window.jupyterapp.commands.execute('notebook:run-all-cells')")
     page.get_by_text("You predicted “Ann: v2, Bob: v1”, which is correct.").wait_for(timeout=30_000)
     assert page.get_by_label("Ann: v2, Bob: v1").is_checked()
@@ -293,7 +293,7 @@ def test_points_are_dragged_and_moved_by_keys_and_drawn_beside_the_outcome(
         page.keyboard.press("ArrowDown")
     assert float(points.nth(0).get_attribute("aria-valuenow")) == pytest.approx(8, abs=0.01)
     page.get_by_role("button", name="Save prediction").click()
-    page.get_by_text("The result is in the next cell").first.wait_for(timeout=15_000)
+    page.get_by_text("The result is below").first.wait_for(timeout=15_000)
     page.evaluate("window.jupyterapp.commands.execute('notebook:run-all-cells')")
     page.get_by_text("● predicted").wait_for(timeout=30_000)
     assert page.locator(".dk-outcome circle").count() == 3

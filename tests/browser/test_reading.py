@@ -5,10 +5,9 @@ import pytest
 from browser_support import restart_kernel
 from labtools import ROOT
 from notebook_tab import expect
-from screen_support import Learner, shipped
+from screen_support import LAB, Learner, shipped, solved_lab
 
 LESSON = "course/04-quorum.ipynb"
-LAB = "00-your-first-node/00-your-first-node.ipynb"
 COVER = "Show the text that discusses the result"
 ANSWER_FIELD = "input, .dk-plot"
 LESSONS = [
@@ -23,53 +22,11 @@ def core_of(slug):
     return notebook, notebook.cells[:end]
 
 
-def solved_lab():
-    """Return lab 00 with its answers filled in, and its cells up to the second check."""
-    notebook = shipped(f"labs/{LAB}")
-    answers = {cell.id: cell.source for cell in shipped(f"solutions/{LAB}").cells}
-    for cell in notebook.cells:
-        cell.source = answers[cell.id] if cell.id in ("reply", "send") else cell.source
-    return notebook, notebook.cells[:10]
-
-
-def assert_all_was_seen(learner, cells):
-    texts = {cell.id for cell in cells if cell.cell_type == "markdown"}
-    assert not texts - (learner.tops & learner.bottoms)
-    assert learner.page.locator("[data-mime-type$='.error']").count() == 0
-
-
-def has_output(learner, id):
-    return learner.tab.js("return cell.model.outputs?.length", id)
-
-
-def step_through(learner, cells, advance):
-    """Go from the first cell to the last with one gesture, and answer the questions on the way."""
-    for number, cell in enumerate(cells):
-        for _ in range(8):  # a long text takes several pages
-            if learner.selected == cell.id:
-                advance()
-        assert learner.selected != cell.id
-        if has_output(learner, cell.id):
-            assert learner.sees(cell.id), cell.id
-        if "\npredict(" in cell.source:
-            result = cells[number + 1].id
-            assert learner.tab.js("return cell.outputHidden", result)
-            field = learner.cell(cell.id).locator(ANSWER_FIELD).first
-            learner.click(field, (0.2, 0.5))
-            if field.get_attribute("type") == "number":
-                learner.page.keyboard.type(field.get_attribute("min"))
-            learner.press("Shift+Enter")
-            expect(learner.cell(result)).to_contain_text("You predicted")
-            assert learner.sees(result), result
-    assert_all_was_seen(learner, cells)
-
-
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("slug", LESSONS)
 def test_a_core_path_with_keys(tab, slug):
     notebook, cells = core_of(slug)
-    learner = Learner(tab(notebook))
-    step_through(learner, cells, lambda: learner.press("Shift+Enter"))
+    Learner(tab(notebook)).read(cells)
 
 
 @pytest.mark.timeout(600)
@@ -94,17 +51,28 @@ def test_a_core_path_with_only_the_mouse(tab, slug):
             expect(place).to_contain_text("Saved:")
             show = learner.cell(cells[number + 1].id).get_by_role("button", name="Show the result")
             assert learner.is_in_reach(show)
-    assert_all_was_seen(learner, cells)
+    learner.assert_all_was_seen(cells)
 
 
-@pytest.mark.parametrize("gesture", ["keys", "mouse"])
+@pytest.mark.parametrize("gesture", ["keys", "buttons", "toolbar"])
 def test_two_steps_of_a_lab(tab, gesture):
     notebook, cells = solved_lab()
     learner = Learner(tab(notebook))
-    by_key = gesture == "keys"
-    step_through(
-        learner, cells, lambda: learner.press("Shift+Enter") if by_key else learner.click_run()
-    )
+    if gesture == "keys":
+        learner.read(cells[:-1])
+        learner.press("Shift+Enter")
+    elif gesture == "buttons":
+        for id in ("set-up", "check-reply", "check-send"):
+            learner.use(id, "Continue")
+            assert learner.sees(id)
+            assert learner.is_inside(id)
+    else:
+        for cell in cells:
+            for _ in range(8):
+                if learner.selected == cell.id:
+                    learner.click_run()
+            assert learner.sees(cell.id) or not learner.has_output(cell.id)
+        learner.assert_all_was_seen(cells)
     expect(learner.cell("check-send").locator(".dk-verdict")).to_contain_text("✓")
     expect(learner.cell("check-send").locator(".dk-verdict")).to_be_in_viewport()
 
@@ -330,7 +298,13 @@ def test_a_check_says_when_its_code_was_edited_and_runs_both(tab):
     learner.press("Shift+Enter")
     expect(check.get_by_text(note)).to_be_in_viewport()
     expect(check.locator(".dk-verdict")).to_be_in_viewport()
-    learner.click(check.get_by_role("button", name="Continue"))
+    learner.tab.run("reply")  # the result is still the earlier one
+    learner.look()
+    expect(check).to_contain_text(note)
+    learner.tab.edit("reply", wrong)
+    expect(check).not_to_contain_text(note)
+    learner.tab.edit("reply", right)
+    learner.use("check-reply", "Continue")
     expect(check.locator(".dk-verdict")).to_contain_text("✓")
     expect(check).not_to_contain_text(note)
 
@@ -372,6 +346,8 @@ def test_keys_inside_a_widget(tab):
             learner.press("Control+s")
             learner.tab.wait_for_file(f"# {id} {selector}")
             learner.press("Shift+Enter")
+            if selector == ".ds-next":  # there was one more stop
+                learner.press("Shift+Enter")
             assert learner.selected == following
     assert learner.tab.js(outline) == before
 
@@ -383,11 +359,11 @@ def test_keys_inside_a_widget(tab):
     field = learner.cell("question").locator("input")
     learner.reach(field, (0.2, 0.5))
     learner.press("Shift+Enter")  # nothing was entered
-    assert (learner.selected, has_output(learner, "result")) == ("result", 0)
+    assert (learner.selected, learner.has_output("result")) == ("result", 0)
     learner.reach(field, (0.2, 0.5))
     learner.press("7", "0", "0", "Shift+Enter")
     expect(learner.cell("question")).to_contain_text("between 0 and 100")
-    assert (learner.selected, has_output(learner, "result")) == ("question", 0)
+    assert (learner.selected, learner.has_output("result")) == ("question", 0)
     learner.press("Control+a", "7", "Shift+Enter")
     expect(learner.cell("result")).to_contain_text("Correct")
 
@@ -425,4 +401,4 @@ def test_the_start_page_in_notebook_7(tab, lab):
     page.open()
     learner = Learner(page)
     learner.select("welcome")
-    step_through(learner, notebook.cells[:15], lambda: learner.press("Shift+Enter"))
+    learner.read(notebook.cells[:15])

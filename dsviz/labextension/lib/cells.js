@@ -1,4 +1,4 @@
-// Facts about a notebook's cells that several parts need. These functions take models, not widgets.
+// Facts about a notebook's cells that several parts need. Except for the last, these take models, not widgets.
 
 export const sourceOf = (cell) => cell.sharedModel.getSource();
 
@@ -8,5 +8,11 @@ export const hasFailed = (cell) => outputsOf(cell).some(({ type }) => type === "
 
 export const codeCells = (notebook) => [...notebook.cells].filter(({ type }) => type === "code");
 
+export const isLab = (notebook) => Boolean(notebook.getMetadata("dsviz")?.lab);
+
+export const isCheck = (cell) => /^check\(/m.test(sourceOf(cell));
+
 /** Whether a notebook uses the course. Any other one is left to Jupyter. */
 export const isOurs = (notebook) => Boolean(notebook) && [...notebook.cells].some((cell) => sourceOf(cell).includes("dsviz"));
+
+export const hasSeveralSelected = (notebook) => notebook.widgets.some((cell) => cell !== notebook.activeCell && notebook.isSelected(cell));

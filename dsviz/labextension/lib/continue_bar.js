@@ -4,10 +4,11 @@ import { stopFollowing } from "./scrolling.js";
 
 const REASONS = {
   new: ["Not run yet.", "Continue makes this live, by running this cell and the cells that it needs."],
+  empty: ["Not run yet.", "Continue runs this cell and the cells that it needs."],
   saved: ["Saved view.", "Continue makes it live, by running this cell and the cells that it needs."],
   player: ["Saved view.", "Continue runs this cell and the cells that it needs. The player starts afresh, without your faults or settings."],
   undefined: ["A cell above may not have run yet.", "Continue runs the cells that this one needs, and then this one."],
-  edited: ["This result is for your earlier code.", "You have edited a cell that this check needs. Continue runs that cell, and then the check."],
+  edited: ["This result is for your earlier code.", "You have edited a cell that this check needs. Continue checks your current code."],
   folded: ["", ""],
   foldedPlayer: ["", ""],
 };
@@ -35,7 +36,9 @@ export class ContinueBar {
   #view;
   #cell;
   #reason;
-  #isRunning = false;
+  #draft; // the cell that a check would test in place of a step's own
+  #progress; // a headline, while cells are running for this one
+  #problem; // why that ended early, until anything else runs
   #node = element("div", { className: "ds-saved", tabIndex: -1 });
   #text = element("span", { role: "status" });
   #button = element("button", { type: "button", onclick: () => this.#view.saveAnswerAbove(this.#cell) || this.run() });
@@ -48,9 +51,9 @@ export class ContinueBar {
     cell.outputArea.node.addEventListener("dsviz:offline", (event) => {
       if (!this.#reason) return;
       event.preventDefault();
-      if (!this.#isRunning) this.#say("Click Continue first.", "A saved view cannot respond to that.", true);
+      if (!this.#progress) this.#say("Click Continue first.", "A saved view cannot respond to that.", true);
     });
-    if (cell.placeholder) cell.ready.then(() => this.#isRunning || cell.isDisposed || this.#draw());
+    if (cell.placeholder) cell.ready.then(() => cell.isDisposed || this.#draw());
   }
 
   get isShown() {
@@ -58,20 +61,51 @@ export class ContinueBar {
   }
 
   /** Show the bar for one of the `REASONS`, or hide it. */
-  show(reason) {
-    if (reason === this.#reason) return;
-    this.#reason = reason;
-    if (!this.#isRunning) this.#draw();
+  show(reason, draft) {
+    const isOver = this.#problem && this.#problem.version !== this.#view.runs.version;
+    if (reason === this.#reason && draft?.cell === this.#draft?.cell && !isOver) return;
+    if (isOver || this.#problem?.cell?.isDisposed) this.#problem = undefined;
+    [this.#reason, this.#draft] = [reason, draft];
+    this.#draw();
+  }
+
+  showProgress(number, total) {
+    this.#progress = number ? `Running cell ${number} of ${total}…` : "Waiting for Python…";
+    this.#draw();
+  }
+
+  /** End the progress, and say what went wrong, if anything. A cell's own error needs no bar. */
+  finish(problem) {
+    this.#progress = undefined;
+    this.#problem = problem && !problem.isOwn ? { ...problem, version: this.#view.runs.version } : undefined;
+    this.#draw();
+    if (problem?.failed) this.#goTo(problem.cell);
   }
 
   #draw() {
-    if (!this.#reason) return this.#node.remove();
-    this.#button.textContent = FOLDED[this.#reason] ?? "Continue";
-    this.#say(...REASONS[this.#reason]);
-    this.#node.toggleAttribute("data-urgent", this.#reason === "edited");
-    if (FOLDED[this.#reason]) this.#cell.node.querySelector(".jp-Cell-inputWrapper")?.after(this.#node);
+    const [cell, problem] = [this.#cell, this.#problem];
+    if (!this.#reason && !this.#progress && !problem) return this.#node.remove();
+    this.#button.textContent = (!problem && FOLDED[this.#reason]) || "Continue";
+    this.#button.disabled = Boolean(this.#progress);
+    if (this.#progress) this.#say(this.#progress, "");
+    else if (problem) {
+      this.#say(problem.headline, problem.text, true);
+      if (cell.outputHidden) this.#offer("Show the stored output", () => this.#showStored());
+      if (problem.cell) this.#offer("Show that cell", () => this.#goTo(problem.cell));
+    } else if (this.#draft) {
+      this.#say(REASONS[this.#reason][0], `Continue would test ${this.#draft.name}, which is not the step's own cell.`, true);
+      this.#offer("Show that cell", () => this.#goTo(this.#draft.cell));
+    } else this.#say(...REASONS[this.#reason], this.#reason === "edited");
+    // Moving the bar would take the focus from it.
+    if (this.#progress && this.#node.isConnected) return undefined;
+    if (cell.outputHidden) return cell.node.querySelector(".jp-Cell-inputWrapper")?.after(this.#node);
     // Last in the DOM, because the output area inserts its children by position.
-    else this.#cell.outputArea.node.append(this.#node);
+    return cell.outputArea.node.append(this.#node);
+  }
+
+  #showStored() {
+    this.#problem = undefined;
+    this.#view.unfold(this.#cell);
   }
 
   #say(headline, text, isUrgent = false) {
@@ -84,26 +118,19 @@ export class ContinueBar {
   }
 
   async run() {
-    if (this.#isRunning) return;
+    if (this.#progress) return;
     const [view, cell] = [this.#view, this.#cell];
-    this.#isRunning = this.#button.disabled = true;
-    this.#node.focus({ preventScroll: true }); // so that Shift+Enter cannot overtake the cells
     const refill = rememberFields(cell.outputArea.node);
-    this.#say("Waiting for Python…", "");
-    const problem = await view.show(cell, (number, total) => this.#say(`Running cell ${number} of ${total}…`, ""));
-    this.#isRunning = this.#button.disabled = false;
+    this.showProgress();
+    this.#node.focus({ preventScroll: true }); // so that Shift+Enter cannot overtake the cells
+    const problem = await view.show(cell, (number, total) => this.showProgress(number, total));
     if (cell.isDisposed) return;
     if (document.activeElement === this.#node) {
       if (problem) cell.node.focus({ preventScroll: true });
       else view.reader.selectNext(cell);
     }
-    this.#draw();
-    if (!problem) return refill();
-    this.#say(problem.headline, problem.text, true);
-    if (cell.outputHidden) this.#offer("Show the stored output", () => view.unfold(cell));
-    if (!problem.cell) return;
-    this.#offer("Show that cell", () => this.#goTo(problem.cell));
-    if (problem.failed) this.#goTo(problem.cell);
+    this.finish(problem);
+    if (!problem) refill();
   }
 
   #goTo(cell) {

@@ -38,6 +38,21 @@ export function interceptCommands(commands, handle) {
   commands.execute = (id, args) => handle(id, args, () => execute(id, args));
 }
 
+const intercepted = new WeakSet();
+
+/**
+ * Call `handle(cell, session, execute)` in place of each execution of a code cell. By then, a command
+ * has moved the selection, so a run can wait without a delay that the learner would feel.
+ */
+export function interceptExecution(anyCodeCell, handle) {
+  let owner = anyCodeCell.constructor;
+  while (!Object.hasOwn(owner, "execute")) owner = Object.getPrototypeOf(owner);
+  if (intercepted.has(owner)) return;
+  intercepted.add(owner);
+  const { execute } = owner;
+  owner.execute = (cell, session, ...more) => handle(cell, session, () => execute(cell, session, ...more));
+}
+
 /** Run a command that runs cells, but skip its scroll to the selected cell, which is a "smart" one. */
 export function withoutScrollingAway(notebook, execute) {
   const { scrollToItem } = Object.getPrototypeOf(notebook);

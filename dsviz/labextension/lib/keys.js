@@ -1,8 +1,16 @@
-// What keys do while the focus is inside one of our widgets.
+// What keys do while the focus is inside one of our widgets, or one of them is about to open.
 
-const OURS = ".ds-kit, .ds-player";
+import { OURS } from "./focus.js";
+
 const SCOPE = `.jp-OutputArea-output:has(${OURS}), .ds-saved, .ds-cover, .ds-last-place`;
 const OTHER_KEYS = ["ctrlKey", "metaKey", "altKey"];
+
+let lastKey;
+
+const goesOn = (event) => event?.key === "Enter" && event.shiftKey && !OTHER_KEYS.some((name) => event[name]);
+
+/** Whether the command that is starting comes from Shift+Enter, and not from a menu or the toolbar. */
+export const isShiftEnter = () => goesOn(lastKey);
 
 /** `viewOf(node)` returns the course's view of the notebook that contains a node, if it has one. */
 export function handleKeys(viewOf) {
@@ -13,11 +21,20 @@ export function handleKeys(viewOf) {
     if (root && !root.hasAttribute("tabindex")) root.tabIndex = -1; // or a click would focus the cell
   };
   for (const type of ["pointerdown", "focusin"]) addEventListener(type, enter, true);
+  addEventListener("pointerdown", () => (lastKey = undefined), true);
   addEventListener("keydown", (event) => {
+    lastKey = event;
+    // These keys belong to an input method. Safari has ended the composition by now, but says 229.
+    if (event.isComposing || event.keyCode === 229) return;
     const scope = event.target === document.body ? entered : event.target.closest?.(SCOPE);
-    const view = scope?.isConnected && viewOf(scope);
-    const cell = view && view.panel.content.widgets.find(({ node }) => node.contains(scope));
-    if (cell) onKey(event, scope, view, cell);
+    const view = viewOf(scope?.isConnected ? scope : event.target);
+    if (!view) return;
+    const cell = scope && view.panel.content.widgets.find(({ node }) => node.contains(scope));
+    const mustWait = view.catchUp.isBusy || (event.repeat && (cell || view.reader.isOpening));
+    if (goesOn(event) && mustWait && !event.target.matches("textarea")) {
+      event.preventDefault();
+      event.stopImmediatePropagation(); // it does not count as going on either
+    } else if (cell) onKey(event, scope, view, cell);
   }, true);
   // JupyterLab cancels a line break in a cell if it closely follows any key, even Shift.
   addEventListener("beforeinput", (event) => {
@@ -38,11 +55,11 @@ function onKey(event, scope, { panel, reader }, cell) {
     event.preventDefault();
     if (scope.matches("button")) scope.click();
     else if (scope.matches(".ds-saved")) scope.querySelector("button").click();
-    else if (saveAnswer(scope)) return;
+    else if (saveAnswer(scope) || reader.showNextStop(cell)) return;
     else if (document.fullscreenElement) document.exitFullscreen().then(() => reader.goOn(cell));
     else reader.goOn(cell);
   } else if (key === "Escape") {
-    setTimeout(() => event.defaultPrevented || cell.node.focus({ preventScroll: true })); // after the widget's turn
+    setTimeout(() => event.defaultPrevented || reader.leave(cell, Boolean(scope.querySelector(OURS)))); // after the widget's turn
   }
 }
 

@@ -1,16 +1,17 @@
 // What the course needs of JupyterLab before any cell has run.
 
-import { isOurs } from "./cells.js";
+import { isCheck, isLab, isOurs } from "./cells.js";
 import { CourseView } from "./course_view.js";
 import { interceptCommands } from "./internals.js";
 import { KernelRuns } from "./kernel_runs.js";
-import { handleKeys } from "./keys.js";
+import { handleKeys, isShiftEnter } from "./keys.js";
 import { followLink } from "./links.js";
 import { config, panelOf } from "./page.js";
 import { SavedState } from "./saved_state.js";
 import { nameBrowserTab, nameTabs } from "./tabs.js";
 
 const ADVANCES = { "notebook:run-cell": false, "notebook:run-cell-and-select-next": true };
+const RUN_AND_INSERT = "notebook:run-cell-and-insert-below";
 const PATH_CELL = "# Run this cell to see your path.\nfrom dsviz.lesson import concept_map\n\nconcept_map()";
 
 function addStyles() {
@@ -42,13 +43,19 @@ async function showPath({ commands, shell }) {
   commands.execute("notebook:run-cell");
 }
 
+function watchDocument(app, context) {
+  const [state, runs] = [new SavedState(context, app), new KernelRuns(context)];
+  runs.addEventListener("finished", ({ detail: cell }) => isLab(context.model) && isCheck(cell) && state.saveSoon());
+  return { state, runs };
+}
+
 function watchNotebooks(app) {
   const { commands, docRegistry, shell } = app;
   const documents = new WeakMap(); // by context, which the views of one file share
   const views = new WeakMap();
   docRegistry.addWidgetExtension("Notebook", {
     createNew(panel, context) {
-      if (!documents.has(context)) documents.set(context, { state: new SavedState(context, app), runs: new KernelRuns(context) });
+      if (!documents.has(context)) documents.set(context, watchDocument(app, context));
       const { state, runs } = documents.get(context);
       views.set(panel, new CourseView(app, panel, state, runs));
     },
@@ -56,12 +63,17 @@ function watchNotebooks(app) {
   handleKeys((node) => views.get(panelOf(shell, node)));
   interceptCommands(commands, (id, args, execute) => {
     const panel = shell.currentWidget;
-    const view = Object.hasOwn(ADVANCES, id) && (args?.widgetId ?? panel?.id) === panel?.id && views.get(panel);
-    return view && isOurs(panel.model) ? view.reader.run(execute, ADVANCES[id]) : execute();
+    const view = (args?.widgetId ?? panel?.id) === panel?.id && views.get(panel);
+    if (view && id === "notebook:interrupt-kernel") view.runs.noteInterrupt();
+    const runsOneCell = view && (Object.hasOwn(ADVANCES, id) || id === RUN_AND_INSERT) && !args?.isResuming && isOurs(panel.model);
+    if (!runsOneCell) return execute();
+    if (view.catchUp.isBusy) return Promise.resolve(false);
+    const run = () => view.catchUp.around(execute);
+    return id === RUN_AND_INSERT ? run() : view.reader.run(run, ADVANCES[id], isShiftEnter());
   });
   commands.commandExecuted.connect(async (_, { id, result }) => {
     const state = id === "notebook:trust" && documents.get(shell.currentWidget?.context)?.state;
-    if (state && (await result.then((reply) => reply?.trusted !== false, () => false))) state.acceptBookmarks();
+    if (state && (await result.then((reply) => reply?.trusted !== false, () => false))) state.noteTrust();
   });
   addEventListener("dsviz:save", ({ target, detail }) => {
     const context = panelOf(shell, target)?.context;

@@ -1,11 +1,12 @@
 // Decides which widget state a notebook's file has, and when it is saved.
 
-import { codeCells } from "./cells.js";
+import { codeCells, sourceOf } from "./cells.js";
 import { serializeSaves } from "./internals.js";
 
 const WIDGET_STATE = "application/vnd.jupyter.widget-state+json";
 const REFERENCE = /"(?:model_id":"|IPY_MODEL_|anywidget:)([\w-]+)"/g;
 const SHOWS_PROGRESS = /^dsviz\.(widgets\.kit\.(?!settings|phases)|practice\.|oncall\._pager)/;
+const GRADES = /^\s*[%!].*\bdsviz grade\b/m;
 const TRACKED = "_dsviz_tracked"; // marks a state whose every change was saved
 const BOOKMARK = "dsviz_bookmark";
 const SAVE_DELAY_MS = 1000;
@@ -44,11 +45,14 @@ export class SavedState {
   #saveTimer;
   #snapshotTimer;
 
+  /** Whether the file was trusted when it was opened, or the learner has trusted it since. */
+  isFileTrusted = false;
+
   constructor(context, app) {
     this.#context = context;
     this.#app = app;
     serializeSaves(context);
-    context.ready.then(() => this.acceptBookmarks());
+    context.ready.then(() => this.noteTrust());
     context.saveState.connect((_, stage) => {
       if (stage !== "started") return;
       clearTimeout(this.#saveTimer);
@@ -63,13 +67,14 @@ export class SavedState {
     context.sessionContext.statusChanged.connect((_, status) => ["autorestarting", "dead"].includes(status) && disconnect());
   }
 
-  get #isTrusted() {
+  get #areCellsTrusted() {
     return codeCells(this.#context.model).every(({ trusted }) => trusted);
   }
 
-  /** Accept the file's bookmarks if it is trusted. Later, running a cell would make it look so. */
-  acceptBookmarks() {
-    if (this.#context.isDisposed || !this.#isTrusted) return;
+  /** Accept the file and its bookmarks if it is trusted. Later, running cells would make it look so. */
+  noteTrust() {
+    if (this.#context.isDisposed || !this.#areCellsTrusted) return;
+    this.isFileTrusted = true;
     for (const cell of codeCells(this.#context.model)) this.#bookmarks.add(JSON.stringify(cell.getMetadata(BOOKMARK)));
     for (const [model, cellOf] of this.#models) if (model.comm_live) this.#restoreBookmark(model, cellOf());
   }
@@ -87,7 +92,7 @@ export class SavedState {
     const { dirty } = model;
     const states = model.getMetadata("widgets")?.[WIDGET_STATE]?.state ?? {};
     // Jupyter gives a file without cells a trusted one, so trust alone is not enough.
-    this.#states = this.#isTrusted ? withoutStaleProgress(shownBy(codeCells(model), states)) : {};
+    this.#states = this.#areCellsTrusted ? withoutStaleProgress(shownBy(codeCells(model), states)) : {};
     this.#write(this.#states);
     model.dirty = dirty;
   }
@@ -127,6 +132,7 @@ export class SavedState {
 
   // Keep what the widgets showed when their kernel ended, which may be newer than the last save.
   #snapshot() {
+    this.#awaitsGrade = false;
     clearTimeout(this.#snapshotTimer);
     this.#snapshotTimer = setTimeout(async () => {
       const { state } = await this.#manager.get_state({ drop_defaults: true });
@@ -156,11 +162,12 @@ export class SavedState {
     if (bookmark) this.#keepBookmark(cell, bookmark);
     else if (model.previous("_view").bookmark) cell.deleteMetadata(BOOKMARK);
     this.#context.model.dirty = true;
-    // While a grade is in progress, the grader may be reading the file.
-    if (progress || !SHOWS_PROGRESS.test(model.get("_anywidget_id"))) return;
-    if (this.#awaitsGrade) this.#saveAfter(0);
-    else this.saveSoon();
-    this.#awaitsGrade = false;
+    if (!SHOWS_PROGRESS.test(model.get("_anywidget_id"))) return;
+    if (!this.#awaitsGrade || !model.get("_anywidget_id").endsWith(".Submit")) this.saveSoon();
+    else if (!progress) {
+      this.#awaitsGrade = false;
+      this.#saveAfter(0);
+    }
   }
 
   /** Keep the learner's progress, unless autosave is off. */
@@ -172,7 +179,13 @@ export class SavedState {
     if (this.#context.model.collaborative) return; // its server saves each change, and ours would race with that
     clearTimeout(this.#saveTimer);
     // After a failure, the notebook stays marked as changed.
-    this.#saveTimer = setTimeout(() => this.#save().catch(() => {}), delay);
+    this.#saveTimer = setTimeout(() => (this.#isGrading ? this.#saveAfter(SAVE_DELAY_MS) : this.#save().catch(() => {})), delay);
+  }
+
+  // The grader may then be reading the file.
+  get #isGrading() {
+    if (this.#context.isDisposed) return false;
+    return this.#awaitsGrade || codeCells(this.#context.model).some((cell) => cell.executionState === "running" && GRADES.test(sourceOf(cell)));
   }
 
   async #save() {
@@ -205,8 +218,12 @@ export class SavedState {
   /** Make sure that the file has the learner's code, and save again when the grade is there. */
   async saveForGrade() {
     if (this.#context.contentsModel?.writable === false) return this.#requireSameCode();
-    await (this.#context.model.collaborative ? this.#saveShared() : this.#save());
     this.#awaitsGrade = true;
-    return undefined;
+    try {
+      return await (this.#context.model.collaborative ? this.#saveShared() : this.#save());
+    } catch (error) {
+      this.#awaitsGrade = false;
+      throw error;
+    }
   }
 }

@@ -1,12 +1,13 @@
 // Every widget is live, or its cell says that it is a saved view and offers Continue.
 
-import { isOurs, outputsOf, sourceOf } from "./cells.js";
+import { isLab, isOurs, outputsOf, sourceOf } from "./cells.js";
 import { WIDGET_VIEW, interceptWidgets } from "./internals.js";
 
 // Plain text comes last, and folded, because it can reveal answers.
 const STILLS = ["image/png", "text/html", "text/plain"];
 const PLAYER = /^(Player\(|Playground |Phase diagram)/;
 const MAKES_WIDGET = /\b(predict|reveal|quiz|interview(_round)?|practice|adversary|next_step|concept_map|glossary|interleaving|console|run_book|on_call(_terminal)?)\(/;
+const LAB_SHOWS = /^(check|lab\.\w+|open_lab)\(/m;
 // Other notebooks change the progress that these show, so a saved view of one would be out of date.
 const SHARED_PROGRESS = /^dsviz\.(widgets\.kit\.(map|_path|interview|practice)|practice)\./;
 
@@ -84,13 +85,15 @@ export class SavedViews {
   }
 
   /** Why a cell offers Continue, if it does. */
-  reasonOf(cell, above) {
+  reasonOf(cell, above, hasRun) {
     const outputs = outputsOf(cell);
     const widgets = outputs.filter(({ data }) => data[WIDGET_VIEW]);
     if (widgets.some((output) => this.#isSaved(output))) return widgets.some(isPlayer) ? "player" : "saved";
     // The course's notebooks come with stills in place of their widgets.
     const isStill = (output) => isPlayer(output) || (output.data["text/html"] && MAKES_WIDGET.test(sourceOf(cell)));
     if (!widgets.length && outputs.some(isStill)) return "new";
+    // A lab comes without outputs.
+    if (!outputs.length && !hasRun && cell.executionState !== "running" && isLab(this.#panel.model) && LAB_SHOWS.test(sourceOf(cell))) return "empty";
     // After Continue, the next cell may well need one that was skipped.
     const error = outputs.find(({ type }) => type === "error")?.toJSON();
     const name = error?.ename === "NameError" && error.evalue.match(/^name '(\w+)'/)?.[1];

@@ -53,18 +53,17 @@ function focused(root) {
   return at && root.contains(at) && at.dataset ? at.dataset.key : undefined;
 }
 
-// What a form says once it is saved. The web edition's reader sees a page, and no cells.
-function savedNote({ root, state }) {
-  return root.closest(".cell[data-cell]") ? state.said.replace(/in the next cell\.$/, "below.") : state.said;
-}
+// What a form says once it is saved. Beside a refusal, that would read as if this answer was saved.
+const savedNote = ({ state }) => (state.problem ? "" : state.said);
 
-// Make a widget a question whose result is in the next cell. `entered()` returns the answer so far.
+// Make a widget a question whose result follows it. `entered()` returns the answer so far.
 // Returns the function that saves it. The extension sends Shift+Enter as an event, and is told after.
 function askBeforeResult(kit, entered) {
   const { root } = kit;
   const save = async (showsResult = false) => {
     await kit.send("commit", { value: entered() ?? null });
-    if (!kit.state.problem) root.dispatchEvent(new CustomEvent("dsviz:answered", { bubbles: true, detail: { showsResult } }));
+    if (kit.state.problem) root.querySelector(".dk-problem")?.scrollIntoView({ block: "nearest" });
+    else root.dispatchEvent(new CustomEvent("dsviz:answered", { bubbles: true, detail: { showsResult } }));
   };
   kit.onSubmit = (event) => {
     if (![entered()].flat().some((part) => part || part === 0)) return;
@@ -74,12 +73,18 @@ function askBeforeResult(kit, entered) {
   return () => save();
 }
 
+// An input method confirms a word with Enter. Safari has ended the composition by then, but says 229.
+function keepFromControls(event) {
+  if (event.isComposing || event.keyCode === 229) event.stopPropagation();
+}
+
 export default {
   initialize,
   render({ model, el }) {
     const root = h("section", { className: "ds-kit", tabIndex: -1 });
     // This keeps Jupyter's shortcuts away. It has to be on the focused element, not on a parent.
     root.addEventListener("focusin", ({ target }) => (target.dataset.lmSuppressShortcuts = "true"));
+    root.addEventListener("keydown", keepFromControls, true);
     const live = h("div", { className: "dk-live", role: "status", "aria-live": "polite" });
     el.append(root, live);
     const trouble = h("p", { className: "dk-problem", role: "alert" });

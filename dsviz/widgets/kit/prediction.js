@@ -61,7 +61,13 @@ function numberField(kit, save) {
   });
   input.addEventListener("keydown", (event) => {
     if (event.key === "Enter") save();
+    // The field gets the focus by itself, so a reader who only wants to scroll must enter nothing.
+    if (!input.value && ["ArrowUp", "ArrowDown"].includes(event.key)) event.preventDefault();
   });
+  input.addEventListener("wheel", () => {
+    input.readOnly = true;
+    setTimeout(() => (input.readOnly = false));
+  }, { passive: true });
   return h("div", { className: "dk-row" }, input, h("span", { className: "dk-soft", text: unit }));
 }
 

@@ -120,7 +120,7 @@ class Prediction(Kit):
             "kept": kept,
             "said": ""
             if kept is None
-            else f"Saved: {shown(kept, self.unit)}. The result is in the next cell.",
+            else f"Saved: {shown(kept, self.unit)}. The result is below.",
         }
 
     def __repr__(self) -> str:

@@ -6,6 +6,7 @@ function view(kit) {
   const { items, right } = kit.state;
   kit.root.setAttribute("aria-label", "Quiz");
   kit.root.classList.add("dk-quiz");
+  kit.root.onkeydown = (event) => moveToLetter(event, kit.root);
   const tried = items.some((item) => item.said.length);
   kit.root.append(
     h(
@@ -34,7 +35,7 @@ function question(kit, item, number) {
       "data-key": `${number}-${place}`,
       "aria-pressed": String(Boolean(said)),
       "aria-label": `${LETTERS[place]}) ${text}${said ? (said.right ? ": correct" : ": incorrect") : ""}`,
-      onclick: () => kit.send("choose", { number, place }),
+      onclick: ({ detail: clicks }) => kit.send("choose", { number, place }).then(() => clicks || showFeedback()),
       onkeydown: (event) => arrows(event, list),
     });
     line.append(h("i", { text: mark, "aria-hidden": "true" }), h("span", { text }));
@@ -48,6 +49,24 @@ function question(kit, item, number) {
   }
   kit.local[number] = item.said.length;
   return h("fieldset", { className: "dk-question", "data-done": String(item.done) }, legend, list);
+}
+
+// The current question is the first open one from the focus on. Only Enter chooses.
+function moveToLetter(event, root) {
+  if (event.ctrlKey || event.metaKey || event.altKey) return;
+  const all = [...root.querySelectorAll(".dk-question")];
+  const from = Math.max(0, all.indexOf(event.target.closest(".dk-question")));
+  const current = [...all.slice(from), ...all].find(({ dataset }) => dataset.done === "false");
+  const option = current?.querySelectorAll(".dk-answer")[[...LETTERS].indexOf(event.key.toLowerCase())];
+  if (!option) return;
+  event.preventDefault();
+  current.scrollIntoView({ block: "nearest" });
+  option.focus();
+}
+
+function showFeedback() {
+  const option = document.activeElement.closest(".dk-answer");
+  for (const part of [option?.closest(".dk-question"), option?.nextElementSibling]) part?.scrollIntoView({ block: "nearest" });
 }
 
 function arrows(event, list) {

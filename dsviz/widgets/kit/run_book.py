@@ -66,7 +66,7 @@ class RunBook(Kit):
     def state(self) -> dict[str, Any]:
         written, earlier = self.written, self._saved()[0]
         said = (
-            "Saved. The result is in the next cell." if any(written) and not self.happened else ""
+            "Saved. The result is below." if any(written) and not self.happened else ""
         )
         return {
             "incident": self.incident,

@@ -10,6 +10,7 @@ export class Guide {
     this.player = player;
     this.stops = [];
     this.number = -1; // of the last stop that has been reached
+    this.isOver = false; // the reader has seen the last stop, or has played or changed the run
     this.words = h("div", { class: "ds-said", role: "status" });
     this.back = h("button", { type: "button", class: "ds-btn ds-round", "aria-label": "Previous stop", title: "Previous stop (p)", onclick: () => this.step(-1) }, "‹");
     this.next = h("button", { type: "button", class: "ds-btn ds-next", "aria-label": "Next stop", title: "Next stop (n)", onclick: () => this.step(1) }, "Next ›");
@@ -95,6 +96,8 @@ export class Guide {
 
   show(t) {
     this.number = this.stops.findLastIndex(({ at }) => at <= t + 1e-6);
+    this.isOver ||= this.player.playing || !this.target(1);
+    this.player.root.toggleAttribute("data-guiding", !this.isOver); // for the extension's Shift+Enter
     const failed = violationsAt(this.player, t).map((verdict) => this.stops.findIndex(({ at }) => at >= sinceOf(verdict)));
     const key = `${this.number} ${this.speaks} ${Boolean(this.target(-1))} ${failed}`;
     if (key === this.key) return;

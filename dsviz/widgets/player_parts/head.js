@@ -16,7 +16,7 @@ export class Head {
     };
     this.seedBox.addEventListener("change", reseed);
     this.seedBox.addEventListener("keydown", (event) => {
-      if (event.key === "Enter") reseed();
+      if (event.key === "Enter" && !event.isComposing) reseed();
     });
     this.seedLabel = h("label", {}, "seed", this.seedBox);
     this.tabs = h("div", { class: "ds-tabs", role: "tablist", "aria-label": "Runs" });

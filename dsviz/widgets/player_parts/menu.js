@@ -85,7 +85,7 @@ export class Menu {
     const button = h("button", { type: "button", onclick: apply }, icon(this.player.view.icons[entry.fault]), entry.label);
     const row = h("div", { class: "ds-item" }, button, ...inputs.map(([, label]) => label));
     row.addEventListener("keydown", (event) => {
-      if (event.key === "Enter" && event.target.tagName === "INPUT") apply();
+      if (event.key === "Enter" && !event.isComposing && event.target.tagName === "INPUT") apply();
     });
     return row;
   }

@@ -155,6 +155,7 @@ export class PlayerView extends Surroundings {
       return;
     }
     this.trim();
+    this.guide.isOver ||= changed && !first;
     if (changed) this.active = view.why?.run ?? this.runs.length - 1;
     this.active = Math.min(this.active, this.runs.length - 1);
     if (first || otherScene) {

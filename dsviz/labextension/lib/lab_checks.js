@@ -1,0 +1,60 @@
+// Finds a lab's checks whose result is for earlier code, and those that would test a draft.
+
+import { codeCells, isCheck, isLab, sourceOf } from "./cells.js";
+import { askPlanner } from "./planner.js";
+import { cellById } from "./resume.js";
+
+const DEFINITION = /^(?:class (\w+)|([A-Z]\w*) *=)/gm;
+
+function definesSomethingTwice(cells) {
+  const names = cells.flatMap((cell) => [...new Set([...sourceOf(cell).matchAll(DEFINITION)].map((found) => found[1] ?? found[2]))]);
+  return new Set(names).size < names.length;
+}
+
+export class LabChecks {
+  #view;
+  #onChange;
+  #replies = { needs_of_checks: {}, drafts_of_checks: {} }; // each by the check's id
+  #questions = {};
+
+  constructor(view, onChange) {
+    this.#view = view;
+    this.#onChange = onChange;
+  }
+
+  isStale({ model }) {
+    const needed = this.#replies.needs_of_checks[model.id] ?? [];
+    return codeCells(this.#view.panel.model).some((cell) => needed.includes(cell.id) && this.#view.runs.hasChangedSince(cell, model));
+  }
+
+  /** The cell that a check would test in place of a step's own, with its name, if there is one. */
+  draftOf({ model }) {
+    const [id, name] = this.#replies.drafts_of_checks[model.id] ?? [];
+    const cell = id && cellById(this.#view.panel, id);
+    return cell && { cell, name };
+  }
+
+  /** Only Python knows what a check needs. It is asked again after a run, but not at each key. */
+  update(isTrusted) {
+    const { panel: { content, model, sessionContext }, runs } = this.#view;
+    if (!isLab(model)) return;
+    const cells = codeCells(model);
+    const checks = cells.filter(isCheck);
+    const suspects = checks.filter((check) => cells.some((cell) => runs.hasChangedSince(cell, check)));
+    this.#ask("needs_of_checks", suspects, runs.version);
+    const mayHaveDraft = isTrusted && sessionContext.session?.kernel && definesSomethingTwice(cells);
+    this.#ask("drafts_of_checks", mayHaveDraft ? checks : [], [runs.version, content.activeCellIndex, content.mode, cells.length]);
+  }
+
+  async #ask(name, checks, circumstances) {
+    const ids = checks.map(({ id }) => id);
+    const question = JSON.stringify(ids.length && [ids, circumstances]);
+    if (question === this.#questions[name]) return;
+    this.#questions[name] = question;
+    const reply = ids.length ? await askPlanner(this.#view, name, ids).catch(() => {}) : {};
+    if (question !== this.#questions[name]) return;
+    if (!reply) return; // the next run leads to a new question
+    this.#replies[name] = reply;
+    this.#onChange();
+  }
+}

@@ -1,0 +1,23 @@
+// Asks dsviz/_resume/, in the notebook's kernel, what a cell needs.
+
+import { codeCells } from "./cells.js";
+
+/** The notebook without its pictures and widget state, which can be megabytes. */
+function outline(model, runs) {
+  const brief = ({ output_type, metadata, data }) => ({ output_type, metadata, data: { "text/plain": String(data?.["text/plain"] ?? "").slice(0, 80) } });
+  const cells = codeCells(model).map((cell) => ({ ...cell.toJSON(), id: cell.id, last_source: runs.lastSource(cell) }));
+  return { metadata: { dsviz: model.getMetadata("dsviz") }, cells: cells.map((cell) => ({ ...cell, outputs: cell.outputs.map(brief) })) };
+}
+
+/**
+ * Call a function with the notebook and one more argument. Resolves to nothing if this kernel cannot
+ * answer. Rejects if the kernel drops the request, as it does after an error or a restart.
+ */
+export async function askPlanner({ panel: { model, sessionContext }, runs }, name, argument) {
+  // A JSON string is also a Python string, so the notebook's text stays text.
+  const request = JSON.stringify(JSON.stringify([name, outline(model, runs), argument]));
+  const reply = `__import__("dsviz._resume")._resume.reply_to(${request}, get_ipython())`;
+  const { content } = await sessionContext.session.kernel.requestExecute({ code: "", silent: true, store_history: false, user_expressions: { reply } }).done;
+  if (content.status !== "ok") throw new Error("The kernel has dropped the request.");
+  return content.user_expressions?.reply?.data?.["application/json"];
+}

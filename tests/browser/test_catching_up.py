@@ -1,0 +1,198 @@
+"""Running one cell adds the cells above that it would fail without, and only where that is safe."""
+
+import nbformat
+import pytest
+from browser_support import restart_kernel
+from notebook_tab import expect
+from screen_support import LAB, Learner, shipped, solved_lab
+
+SMALL = {"setup": "import dsviz\nx = 41", "other": "y = 1", "show": "x + 1", "end": ""}
+SLOW = SMALL | {"setup": "import dsviz, time\ntime.sleep(3)\nx = 41"}
+OUTLINE = "return content.widgets.map(({ model }) => [model.type, model.sharedModel.getSource()])"
+
+
+def ran(learner):
+    """Return the cells that this kernel has run, in order."""
+    return learner.tab.js(
+        """const has = content.widgets.filter(
+          ({ model, node }) => model.executionCount && !node.hasAttribute("data-not-run"),
+        );
+        has.sort((a, b) => a.model.executionCount - b.model.executionCount);
+        return has.map(({ model }) => model.id);"""
+    )
+
+
+def output(learner, id):
+    return learner.cell(id).locator(".jp-OutputArea-output")
+
+
+def from_cell(cells, first, last):
+    ids = [cell.id for cell in cells]
+    return cells[ids.index(first) : ids.index(last) + 1]
+
+
+@pytest.mark.timeout(600)
+def test_a_lesson_and_a_lab_go_on_in_the_middle_with_a_new_kernel(tab):
+    lesson, (lab, _) = shipped("course/04-quorum.ipynb"), solved_lab()
+    for notebook, first, last, stops in (
+        (lesson, "idea-watch", "e2-explain", 5),
+        (lab, "check-send", "break-retry", 0),
+    ):
+        learner = Learner(tab(notebook))
+        before = learner.tab.js(OUTLINE)
+        learner.select(first)
+        learner.read(from_cell(notebook.cells, first, last))
+        assert learner.stops >= stops
+        assert learner.tab.js(OUTLINE) == before
+    expect(learner.cell("check-send")).to_contain_text("Step 2 of 8 passed")
+    assert ran(learner) == ["set-up", "given", "reply", "send", "check-send", "break-retry"]
+
+
+def test_a_returning_learner_edits_an_answer_and_its_verdict_is_saved(tab):
+    learner = Learner(tab(solved_lab()[0]))
+    learner.reach(learner.cell("send").locator(".cm-line").first, (0.9, 0.5))
+    learner.page.keyboard.type("  # on the second day")
+    learner.press("Shift+Enter")
+    assert (ran(learner), learner.selected) == (["set-up", "given", "reply", "send"], "check-send")
+    learner.press("Shift+Enter")
+    learner.tab.wait_for_file("Step 2 of 8 passed")
+    learner.tab.wait_for_file("on the second day")
+    restart_kernel(learner.page)
+    learner.select("check-send")
+    learner.press("Shift+Enter")
+    expect(learner.cell("check-send").locator(".ds-kit")).to_be_focused()
+    expect(learner.cell("check-send")).to_contain_text("Step 2 of 8 passed")
+
+
+def test_only_the_cell_runs_if_the_kernel_has_its_names(tab):
+    learner = Learner(tab(SLOW | {"other": "x = 1", "own": "time.sleep(3)"}))
+    learner.select("setup")
+    learner.press("Shift+Enter")
+    learner.select("own")
+    learner.page.keyboard.press("Control+Enter")
+    for key in ("ArrowUp", "ArrowUp", "Shift+Enter"):  # while the kernel is busy
+        learner.page.keyboard.press(key)
+    expect(learner.cell("show").locator(".jp-InputPrompt")).to_have_text("[*]:", timeout=1000)
+    assert learner.selected == "end"
+    expect(output(learner, "show")).to_have_text("42")
+    learner.look()
+    assert ran(learner) == ["setup", "own", "show"]
+
+
+def test_several_cells_run_as_they_are(tab):
+    learner = Learner(tab(SMALL))
+    learner.select("other")
+    learner.press("Shift+ArrowDown", "Shift+Enter")
+    expect(output(learner, "show")).to_contain_text("NameError")
+    assert ran(learner) == ["other", "show"]
+
+
+def test_the_progress_is_shown_and_shift_enter_waits(tab):
+    learner = Learner(tab(SLOW))
+    learner.select("show")
+    learner.page.keyboard.press("Shift+Enter")
+    expect(learner.cell("show").get_by_text("Running cell 1 of 2")).to_be_in_viewport()
+    learner.press("Shift+Enter")
+    expect(output(learner, "show")).to_have_text("42")
+    assert (ran(learner), learner.selected) == (["setup", "show"], "end")
+    assert learner.page.locator(".ds-saved").count() == 0
+
+
+@pytest.mark.parametrize("catches", [False, True])
+def test_an_interrupt_stops_it(tab, catches):
+    wait = "try:\n    time.sleep(60)\nexcept KeyboardInterrupt:\n    pass"
+    setup = f"import dsviz, time\nx = 41\nprint('waiting')\n{wait if catches else 'time.sleep(60)'}"
+    learner = Learner(tab(SMALL | {"setup": setup}))
+    learner.select("show")
+    learner.page.keyboard.press("Shift+Enter")
+    expect(output(learner, "setup")).to_contain_text("waiting")
+    learner.click(learner.page.locator("[data-command='notebook:interrupt-kernel']").first)
+    expect(learner.cell("show")).to_contain_text("Interrupted")
+    assert ran(learner) == ["setup"]
+
+
+def test_an_untrusted_notebook_gets_no_cells_until_it_is_trusted(tab):
+    learner = Learner(tab(SMALL | {"end": "x + 2"}, trusted=False))
+    learner.tab.run("setup", "other", "show", "end")  # Jupyter now calls every cell trusted
+    restart_kernel(learner.page)
+    learner.select("show")
+    learner.press("Shift+Enter")
+    expect(output(learner, "show")).to_contain_text("NameError")
+    assert ran(learner) == ["show"]
+    learner.tab.js("jupyterapp.commands.execute('notebook:trust')")
+    learner.page.locator(".jp-Dialog .jp-mod-accept").click()
+    learner.select("end")
+    learner.press("Shift+Enter")
+    expect(output(learner, "end")).to_have_text("43")
+
+
+def test_a_notebook_that_is_not_ours_gets_no_cells(tab):
+    learner = Learner(tab(SMALL | {"setup": "x = 41"}))
+    learner.select("show")
+    learner.press("Shift+Enter")
+    expect(output(learner, "show")).to_contain_text("NameError")
+
+
+@pytest.mark.parametrize("then", ["again", "continue"])
+def test_a_variable_is_replaced_only_on_request(tab, then):
+    learner = Learner(tab(SMALL | {"setup": "import dsviz\nx = y = 41"}))
+    learner.tab.run("show")
+    restart_kernel(learner.page)
+    learner.select("other")
+    learner.press("Shift+Enter", "Shift+Enter")
+    expect(learner.cell("show").get_by_text("would replace the variable y")).to_be_in_viewport()
+    expect(output(learner, "show")).to_have_text("42")
+    assert (ran(learner), learner.selected) == (["other"], "show")
+    if then == "again":
+        learner.press("Shift+Enter")
+        expect(output(learner, "show")).to_contain_text("NameError")
+        assert ran(learner) == ["other", "show"]
+    else:
+        learner.use("show", "Continue")
+        assert ran(learner) == ["other", "setup", "show"]
+        assert learner.page.locator(".ds-saved").count() == 0
+
+
+def test_a_failing_cell_above_is_shown_and_not_run_again(tab):
+    learner = Learner(tab(SMALL | {"setup": "import dsviz\nx = 1 / 0"}))
+    learner.select("show")
+    learner.press("Shift+Enter")
+    expect(learner.page.get_by_text("division by zero")).to_be_in_viewport()
+    learner.select("show")
+    learner.press("Shift+Enter")
+    expect(learner.cell("show")).to_contain_text("has already run")
+    assert not learner.has_output("show")
+
+
+def test_a_check_names_a_draft_that_it_would_test(tab):
+    notebook, cells = solved_lab()
+    draft = nbformat.v4.new_code_cell(f"# my draft\n{cells[5].source}", id="draft")
+    notebook.cells[5].source = shipped(f"labs/{LAB}").cells[5].source
+    notebook.cells.insert(6, draft)
+    learner = Learner(tab(notebook))
+    expect(learner.cell("check-reply")).to_contain_text("would test the cell that begins “# my")
+    assert "would test" not in learner.cell("set-up").inner_text()
+    learner.use("check-reply", "Show that cell")
+    assert learner.selected == "draft"
+    learner.press("d", "d")
+    expect(learner.cell("check-reply")).to_contain_text("Continue runs this cell")
+
+
+def test_a_verdict_is_not_saved_while_a_grade_reads_the_file(tab):
+    notebook, cells = solved_lab()
+    slow = "import time; time.sleep(3)\n"
+    notebook.cells = [*cells[:7], next(one for one in notebook.cells if one.id == "submit")]
+    notebook.cells[6].source = slow + notebook.cells[6].source
+    learner = Learner(tab(notebook))
+    learner.tab.run("set-up", "given", "reply", "submit")
+    learner.tab.js(
+        """window.saves = [];
+        const note = () => saves.push(content.node.innerText.includes("checks are done"));
+        context.saveState.connect((_, stage) => stage === "started" && note());"""
+    )
+    learner.select("check-reply")
+    learner.page.keyboard.press("Control+Enter")
+    learner.cell("submit").get_by_role("button", name="Save and grade").click()
+    learner.tab.wait_for_file("dsviz_bookmark")
+    learner.tab.wait_for_file("Step 1 of 8 passed")
+    assert learner.page.evaluate("saves") == [False, False]
