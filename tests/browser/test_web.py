@@ -509,6 +509,35 @@ def test_the_text_about_a_result_waits_for_it_and_stays_open(read):
     assert covered.count() == left > 0
 
 
+#: A browser without the feature has no such event, and takes any value of `hidden` as plain hidden.
+WITHOUT_UNTIL_FOUND = """
+delete HTMLElement.prototype.onbeforematch;
+const style = new CSSStyleSheet();
+style.replaceSync(":where([hidden='until-found']) { content-visibility: visible; display: none; }");
+document.adoptedStyleSheets = [style];
+"""
+
+
+@pytest.mark.parametrize("has_until_found", [True, False])
+def test_covered_text_is_hidden_except_on_paper_in_any_browser(read, has_until_found):
+    page = read("03-failover")
+    without_python(page)
+    if not has_until_found:
+        page.add_init_script(WITHOUT_UNTIL_FOUND)
+    page.reload()
+    answer = page.get_by_text("Five customers have")
+    button = page.locator("#cell-e1-explain .ds-cover")
+    button.wait_for()
+    assert not answer.is_visible()
+    # The browser's own search passes over what has no box.
+    assert (answer.bounding_box() is not None) == has_until_found
+    page.emulate_media(media="print")
+    assert answer.is_visible()
+    page.emulate_media(media="screen")
+    button.click()
+    assert answer.is_visible()
+
+
 def test_the_sidebar_counts_progress_as_the_notebook_does_without_python(read):
     page = read("05-idempotence")
     without_python(page)

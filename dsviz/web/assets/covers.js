@@ -42,6 +42,7 @@ function openWhatWasFound() {
   }
 }
 
+document.documentElement.classList.toggle("has-until-found", "onbeforematch" in document.body);
 for (const text of texts) if (isWaiting(text) && !uncovered().includes(text.id)) cover(text, Number(text.dataset.keep), () => open(text));
 for (const cell of coveredCode) cell.querySelector("details").open = false;
 openWhatWasFound();
