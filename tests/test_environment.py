@@ -85,7 +85,7 @@ def unpinned(constraints: str) -> list[str]:
     """Return the requirements of `make test` that have no pin, or one outside their range."""
     pins = [Requirement(line) for line in constraints.splitlines() if not line.startswith("#")]
     extras = PROJECT["optional-dependencies"]
-    lines = [line for extra in extras.keys() - {"firefox"} for line in extras[extra]]
+    lines = [line for extra in extras.values() for line in extra]
     found = []
     for needed in map(Requirement, [*PROJECT["dependencies"], *lines, "uv", "hatchling"]):
         own = [pin for pin in pins if canonicalize_name(pin.name) == canonicalize_name(needed.name)]

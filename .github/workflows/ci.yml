@@ -1,6 +1,6 @@
 # Tests main and every pull request, and publishes the web edition from main if the tests pass.
 # Once a week, it tests the newest releases of the dependencies and servers instead of the pinned ones,
-# and runs the weekly and the slow tests.
+# and runs the weekly and the slow tests, for which .ci/run also installs Firefox and WebKit.
 # To publish, set the source of Pages to GitHub Actions in the repository's settings.
 name: CI
 

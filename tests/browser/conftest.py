@@ -167,6 +167,14 @@ def lab(tmp_path_factory: pytest.TempPathFactory, chromium: Any) -> Iterator[Lab
     server.stop()
 
 
+@pytest.fixture
+def own_lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
+    """A JupyterLab without saved answers, for one test that needs no Chromium."""
+    server = Lab(tmp_path_factory.mktemp("lab"))
+    yield server
+    server.stop()
+
+
 class Desk:
     """A page of JupyterLab and its kernel, on which one notebook can take the place of another.
 

@@ -2,7 +2,6 @@
 
 import json
 import re
-import shutil
 import subprocess
 import sys
 import textwrap
@@ -13,6 +12,8 @@ import nbformat
 import pytest
 from browser_support import Watched
 from labtools import guided_labs
+from other_browsers import opened
+from selenium.webdriver import Keys
 from web_support import ROOT, build_site, code_in, served, type_over
 
 from benchmarks.lab_page import LabPage, checks_of, solution_of
@@ -561,49 +562,23 @@ def test_a_site_for_a_class_checks_answers_but_offers_no_solution(context, tmp_p
 
 @pytest.mark.slow
 def test_the_first_lab_is_typed_in_firefox(site, tmp_path):
-    """Playwright drives only its own build of Firefox, so this uses Mozilla's driver."""
-    missing = "no Firefox test: apt install firefox-esr, and pip install -e '.[firefox]'"
-    driver = pytest.importorskip("marionette_driver", reason=missing)
-    program = shutil.which("firefox-esr") or shutil.which("firefox") or pytest.skip(missing)
-    keys, page = driver.keys.Keys, f"{site}/labs/{FIRST_LAB}/{FIRST_LAB}.html"
-    prefs = {"network.dns.disabled": True}  # or Firefox would contact Mozilla
-    prefs |= {"browser.download.folderList": 2, "browser.download.dir": str(tmp_path)}
-    firefox = driver.marionette.Marionette(
-        bin=program, port=0, headless=True, prefs=prefs, gecko_log=str(tmp_path / "log")
-    )
-
-    def find(selector):
-        return firefox.find_element("css selector", selector)
-
-    def click(selector):
-        firefox.execute_script("arguments[0].scrollIntoView({block: 'center'})", [find(selector)])
-        find(selector).click()
-
-    def press(*typed):
-        firefox.get_active_element().send_keys(*typed)
-
-    try:
-        firefox.start_session()
-        firefox.timeout.implicit = 90
+    notebook = tmp_path / f"{FIRST_LAB}.ipynb"
+    with opened("firefox", tmp_path) as firefox:
         for step in steps_of(FIRST_LAB):
             if step.number in (1, 5):  # the second time, the first four steps are drafts
-                firefox.navigate(page)
-            click(f"#cell-{step.id} .cm-line")
-            press(keys.CONTROL, "a")
+                firefox.driver.get(f"{site}/labs/{FIRST_LAB}/{FIRST_LAB}.html")
+            firefox.click(f"#cell-{step.id} .cm-line")
+            firefox.press("a", holding=Keys.CONTROL)
             for line in filter(str.strip, SOLVED[step.id].splitlines()):
-                press(line, keys.ENTER)
-                press(keys.SHIFT, keys.HOME)  # the next line replaces the editor's indentation
-            press(keys.SHIFT, keys.ENTER)
-            result = find(f"#cell-check-{step.id} .dk-check")
+                firefox.press(line + Keys.ENTER)
+                # The next line replaces the editor's indentation.
+                firefox.press(Keys.HOME, holding=Keys.SHIFT)
+            firefox.press(Keys.ENTER, holding=Keys.SHIFT)
+            result = firefox.find(f"#cell-check-{step.id} .dk-check")
             assert result.get_attribute("data-status") == "passed", result.text
-            find(f"#cell-check-{step.id} .ds-player")
-        click("#cell-check-all .run")
-        assert "7 of 7 points" in find("#cell-check-all .dk-check").text
-        click("button.download")
-        notebook = tmp_path / f"{FIRST_LAB}.ipynb"
-        driver.Wait(firefox, timeout=30).until(
-            lambda _: notebook.exists() and notebook.read_bytes()
-        )
-    finally:
-        firefox.cleanup()
+            firefox.find(f"#cell-check-{step.id} .ds-player")
+        firefox.click("#cell-check-all .run")
+        assert "7 of 7 points" in firefox.find("#cell-check-all .dk-check").text
+        firefox.click("button.download")
+        firefox.wait(lambda: notebook.exists() and notebook.read_bytes(), "the download")
     assert grade(read_submission(notebook)).points == 10
