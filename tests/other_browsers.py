@@ -139,7 +139,9 @@ def _webkit(folder, environment, proxy):
     )
     environment = environment | {"WEBKIT_DISABLE_COMPOSITING_MODE": "1"}  # faster without a GPU
     log = str(folder / "driver.log")
-    service = webdriver.WebKitGTKService(program, env=environment, log_output=log)
+    service = webdriver.WebKitGTKService(
+        program, service_args=["--host=127.0.0.1"], env=environment, log_output=log
+    )
     return webdriver.WebKitGTK(options, service)
 
 
