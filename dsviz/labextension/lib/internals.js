@@ -62,6 +62,11 @@ export function withoutScrollingAway(notebook, execute) {
   return execute().finally(restore);
 }
 
+/** In windowing mode "full", Jupyter repeats its last `scrollToItem` when a cell changes its height. */
+export function stopScrollingBack(notebook) {
+  notebook._scrollToItem = null;
+}
+
 /** Whether an output still waits for a widget's view or script. Neither has a signal for that. */
 export function hasLoadingWidget(area) {
   const empty = area.querySelectorAll(".jp-OutputArea-output.lm-Panel:empty, .lm-Panel > [class='lm-Widget']:empty");
