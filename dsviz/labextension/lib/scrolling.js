@@ -1,7 +1,7 @@
 // Moves a notebook as little as possible to bring something into view.
 
 import { hasFailed } from "./cells.js";
-import { hasLoadingWidget } from "./internals.js";
+import { hasLoadingWidget, stopScrollingBack } from "./internals.js";
 
 const MARGIN = 6; // px
 const SETTLE_MS = 2000; // widgets take their height some time after their cell has run
@@ -18,6 +18,9 @@ export const stopFollowing = (notebook) => following.get(notebook)?.abort();
 
 export const hasOutput = ({ model }) => model.outputs?.length > 0 && !hasFailed(model);
 
+/** Whether a cell takes up room. Jupyter may leave out a distant cell, or flatten it if it is selected. */
+export const isInPage = (cell) => !cell.placeholder && cell.node.clientHeight > 0;
+
 /** How far to scroll so that a box is in view, or its top if it does not fit. */
 function distanceTo(notebook, { top, bottom }) {
   const view = scrollerOf(notebook).getBoundingClientRect();
@@ -27,12 +30,12 @@ function distanceTo(notebook, { top, bottom }) {
 
 export function showBox(notebook, box) {
   stopFollowing(notebook);
+  stopScrollingBack(notebook);
   scrollerOf(notebook).scrollBy(0, distanceTo(notebook, box));
 }
 
 export async function showCell(notebook, cell) {
-  // Jupyter may leave distant cells out of the page.
-  if (cell.placeholder || !cell.node.offsetParent) await notebook.scrollToItem(notebook.widgets.indexOf(cell)).catch(() => {});
+  if (!isInPage(cell)) await notebook.scrollToItem(notebook.widgets.indexOf(cell)).catch(() => {});
   if (!cell.isDisposed) showBox(notebook, cell.node.getBoundingClientRect());
 }
 
@@ -72,7 +75,8 @@ export async function followOutput(notebook, cell, start) {
   const correct = () => {
     if (control.signal.aborted || cell.isDisposed) return;
     requestAnimationFrame(correct);
-    if (cell.placeholder || !cell.node.offsetParent) return;
+    if (!isInPage(cell)) return;
+    stopScrollingBack(notebook);
     // The picture is what has to stay, also when the bar above it goes.
     const position = () => outputBox(cell).top + (area.querySelector(":scope > .ds-saved")?.offsetHeight ?? 0);
     const layout = () => `${Math.round(outputBox(cell).top + scroller.scrollTop)} ${scroller.scrollHeight}`;
@@ -83,7 +87,7 @@ export async function followOutput(notebook, cell, start) {
     if (last && hasOutput(cell) && !cell.outputHidden) scroller.scrollBy(0, distanceTo(notebook, outputBox(cell)));
     last = { position: position(), layout: layout(), offset: scroller.scrollTop };
   };
-  if (!cell.node.offsetParent) notebook.scrollToItem(notebook.widgets.indexOf(cell)).catch(() => {});
+  if (!isInPage(cell)) notebook.scrollToItem(notebook.widgets.indexOf(cell)).catch(() => {});
   correct();
   await Promise.resolve(start()).catch(() => {});
   widgetsLoaded(area, control.signal).then(() => {
