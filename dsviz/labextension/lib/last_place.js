@@ -2,6 +2,7 @@
 
 import { outputsOf } from "./cells.js";
 import { WIDGET_VIEW } from "./internals.js";
+import { holdAtTop } from "./scrolling.js";
 
 const NEAR_THE_TOP = 8; // cells
 
@@ -10,16 +11,14 @@ export async function offerLastPlace(notebook) {
   const index = notebook.widgets.findLastIndex(({ model }) => outputsOf(model).some(({ data }) => data[WIDGET_VIEW]));
   const [first, last] = [notebook.widgets[0], notebook.widgets[index]];
   if (index < NEAR_THE_TOP) return;
-  const onclick = async () => {
-    button.remove();
-    if (last.isDisposed) return;
+  const onclick = () => {
+    if (last.isDisposed) return button.remove();
+    notebook.deselectAll();
     notebook.activeCellIndex = notebook.widgets.indexOf(last);
-    // Cells get their real height only when they come near the window.
-    for (const delay of [0, 100, 300]) {
-      await new Promise((resolve) => setTimeout(resolve, delay));
-      notebook.scrollToItem(notebook.activeCellIndex, "start").catch(() => {});
-    }
-    last.node.focus({ preventScroll: true });
+    holdAtTop(notebook, last, () => {
+      last.node.focus({ preventScroll: true });
+      button.remove();
+    });
   };
   const button = Object.assign(document.createElement("button"), { type: "button", className: "ds-last-place", textContent: "Go to where you stopped ↓", onclick });
   await first.ready;

@@ -96,3 +96,29 @@ export async function followOutput(notebook, cell, start) {
   });
   return !control.signal.aborted && !cell.isDisposed;
 }
+
+/**
+ * Keep a cell at the top of the pane until the learner does something, and call `onArrival` when it
+ * is there. There is no deadline, because saved widgets above it may get their height at any time.
+ */
+export function holdAtTop(notebook, cell, onArrival) {
+  const control = untilInterrupted(notebook);
+  const scroller = scrollerOf(notebook);
+  const distance = () => cell.node.getBoundingClientRect().top - scroller.getBoundingClientRect().top;
+  const layout = () => `${Math.round(distance() + scroller.scrollTop)} ${scroller.scrollHeight}`;
+  let last;
+  const observer = new ResizeObserver(() => {
+    if (cell.isDisposed) return control.abort();
+    if (!isInPage(cell)) return;
+    scroller.scrollBy(0, distance());
+    if (!last) onArrival();
+    last = { layout: layout(), offset: scroller.scrollTop };
+  });
+  for (const { node } of notebook.widgets) observer.observe(node);
+  control.signal.addEventListener("abort", () => observer.disconnect());
+  // A screen reader, for example, scrolls without a key or a pointer.
+  const onScroll = () => last?.layout === layout() && last.offset !== scroller.scrollTop && control.abort();
+  scroller.addEventListener("scroll", onScroll, { signal: control.signal });
+  // Other modes add the cell by themselves, and would scroll to it even after the learner has moved on.
+  if (notebook.notebookConfig.windowingMode === "full") notebook.scrollToItem(notebook.widgets.indexOf(cell), "start", 0).catch(() => {});
+}
