@@ -122,3 +122,17 @@ export function holdAtTop(notebook, cell, onArrival) {
   // Other modes add the cell by themselves, and would scroll to it even after the learner has moved on.
   if (notebook.notebookConfig.windowingMode === "full") notebook.scrollToItem(notebook.widgets.indexOf(cell), "start", 0).catch(() => {});
 }
+
+/** After Tab, show all of the focused player if it fits. The browser considers only the control. */
+export function framePlayersOnTab(notebook) {
+  const frame = () => {
+    const control = document.activeElement;
+    const player = control.closest(".ds-player");
+    if (!notebook.node.contains(player)) return;
+    const bar = player.closest(".jp-Cell").querySelector(".ds-saved"); // it sticks to the top of the pane
+    const top = player.getBoundingClientRect().top - (bar?.offsetHeight ?? 0);
+    const bottom = Math.max(...[player, control].map((node) => node.getBoundingClientRect().bottom)); // a menu may stick out
+    if (bottom - top <= scrollerOf(notebook).clientHeight) showBox(notebook, { top, bottom });
+  };
+  notebook.node.addEventListener("keydown", ({ key }) => key === "Tab" && requestAnimationFrame(frame), true);
+}
