@@ -11,7 +11,7 @@ import { questionOf, resultsOf } from "./questions.js";
 import { Reader } from "./reader.js";
 import { resume } from "./resume.js";
 import { SavedViews, isPlayer } from "./saved_views.js";
-import { showBox } from "./scrolling.js";
+import { framePlayersOnTab, showBox } from "./scrolling.js";
 
 const BUTTON_ROOM = 90; // px below a cell's code
 
@@ -40,6 +40,7 @@ export class CourseView {
       if (isOurs(panel.model)) offerLastPlace(panel.content);
     });
     for (const type of ["click", "keyup"]) panel.node.addEventListener(type, this.#updateSoon); // folding has no signal
+    framePlayersOnTab(panel.content);
     panel.node.addEventListener("dsviz:answered", (event) => this.#onAnswer(event));
   }
 
