@@ -141,6 +141,11 @@ EXTENDED = (
     "tests/browser/test_reading.py::test_run_all_does_not_jump_to_each_output_and_shows_no_answer",
     "tests/browser/test_reading.py::test_covered_text_opens_without_a_kernel_and_stays_open",
     "tests/browser/test_reading.py::test_a_notebook_that_is_not_ours_behaves_as_in_plain_jupyter",
+    "tests/browser/test_catching_up.py::test_a_lesson_and_a_lab_go_on_in_the_middle_with_a_new_kernel",
+    "tests/browser/test_catching_up.py::test_a_variable_is_replaced_only_on_request[again]",
+    "tests/browser/test_catching_up.py::test_an_interrupt_stops_it[True]",
+    "tests/browser/test_catching_up.py::test_an_untrusted_notebook_gets_no_cells_until_it_is_trusted",
+    "tests/browser/test_keys.py::test_editing_and_rerunning_a_player_is_as_in_jupyter",
     # One path through each kind of page.
     "tests/browser/test_adversary.py::test_a_schedule_is_found_scored_and_shared",
     "tests/browser/test_lab.py::test_a_learner_sees_three_different_results_and_opens_the_hints",

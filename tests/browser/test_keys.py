@@ -74,7 +74,7 @@ def test_editing_and_rerunning_a_player_is_as_in_jupyter(tab):
     editor = learner.cell("player").locator(".cm-content")
     for key, selected in (("Shift+Enter", "end"), ("Control+Enter", "player")):
         before = learner.tab.js("return cell.model.executionCount", "player")
-        learner.reach(editor, (0.9, 0.5))
+        learner.reach(editor, (0.6, 0.5))
         learner.press("Space", key)
         assert learner.tab.js("return cell.model.executionCount", "player") == before + 1
         assert (learner.selected, learner.is_inside("player")) == (selected, False)

@@ -140,5 +140,6 @@ export class ContinueBar {
     cell.inputHidden = false;
     notebook.activeCellIndex = notebook.widgets.indexOf(cell);
     notebook.scrollToItem(notebook.activeCellIndex, "end");
+    cell.node.focus({ preventScroll: true });
   }
 }

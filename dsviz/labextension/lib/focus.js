@@ -2,11 +2,9 @@
 
 import { outputsOf } from "./cells.js";
 import { WIDGET_VIEW, hasLoadingWidget } from "./internals.js";
-import { isFollowing, scrollerOf } from "./scrolling.js";
+import { LOAD_MS, isFollowing, scrollerOf } from "./scrolling.js";
 
 export const OURS = ".ds-kit, .ds-player";
-
-const LOAD_MS = 15_000; // a widget that is not there by then may never be
 
 /** The first player below a node that has stops left to show, with its Next button. */
 export function guideIn(node) {

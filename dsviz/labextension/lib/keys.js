@@ -21,7 +21,12 @@ export function handleKeys(viewOf) {
     if (root && !root.hasAttribute("tabindex")) root.tabIndex = -1; // or a click would focus the cell
   };
   for (const type of ["pointerdown", "focusin"]) addEventListener(type, enter, true);
-  addEventListener("pointerdown", () => (lastKey = undefined), true);
+  addEventListener("pointerdown", ({ target }) => {
+    lastKey = undefined;
+    // Jupyter leaves the focus where it is after a click on the selected cell's prompt.
+    const cell = document.activeElement?.closest(OURS)?.closest(".jp-Cell");
+    if (cell?.querySelector(".jp-Cell-inputWrapper").contains(target)) cell.focus({ preventScroll: true });
+  }, true);
   addEventListener("keydown", (event) => {
     lastKey = event;
     // These keys belong to an input method. Safari has ended the composition by now, but says 229.

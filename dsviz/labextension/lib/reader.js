@@ -3,13 +3,12 @@
 import { hasSeveralSelected } from "./cells.js";
 import { enterWidget, guideIn } from "./focus.js";
 import { withoutScrollingAway } from "./internals.js";
-import { followOutput, hasOutput, isFollowing, scrollerOf, showBox, showCell } from "./scrolling.js";
+import { MODIFIERS, followOutput, hasOutput, isFollowing, isInPage, scrollerOf, showBox, showCell } from "./scrolling.js";
 
 const GLANCE_MS = 300; // text that flies by has not been on the screen
 const SLACK = 12; // px of a cell's padding
 const FAR = 0.25; // of the pane: after a longer scroll, the reader has to look at a player first
 const HEADINGS = "h1, h2, h3, h4, h5, h6";
-const MODIFIERS = ["Shift", "Control", "Alt", "Meta"];
 const PAGE = 0.8; // of the pane, so that the reader can find the last line again
 
 export class Reader {
@@ -120,7 +119,7 @@ export class Reader {
   #noteWhatIsSeen() {
     const view = scrollerOf(this.#notebook).getBoundingClientRect();
     for (const cell of this.#notebook.widgets) {
-      if (cell.model.type !== "markdown" || cell.placeholder || !cell.node.offsetParent) continue;
+      if (cell.model.type !== "markdown" || !isInPage(cell)) continue;
       const seen = this.#seen.get(cell) ?? {};
       if (this.#folds.isCovered(cell) && !seen.hasJumped) continue;
       const { top, bottom } = cell.node.getBoundingClientRect();

@@ -5,8 +5,8 @@ import { hasLoadingWidget, stopScrollingBack } from "./internals.js";
 
 const MARGIN = 6; // px
 const SETTLE_MS = 2000; // widgets take their height some time after their cell has run
-const LOAD_MS = 15_000; // a widget that is still empty by then may stay so
-const MODIFIERS = ["Shift", "Control", "Alt", "Meta"];
+export const LOAD_MS = 15_000; // a widget that is still empty by then may stay so
+export const MODIFIERS = ["Shift", "Control", "Alt", "Meta"];
 
 const following = new WeakMap(); // by notebook
 
@@ -42,7 +42,7 @@ export async function showCell(notebook, cell) {
 /** The part of a cell below its code, without the room that is reserved for it. */
 function outputBox(cell) {
   const top = cell.node.querySelector(".jp-Cell-inputWrapper").getBoundingClientRect().bottom;
-  const parts = [...cell.outputArea.node.children].map((part) => part.getBoundingClientRect().bottom);
+  const parts = [...cell.outputArea.node.children, ...cell.node.querySelectorAll(":scope > .ds-saved")].map((part) => part.getBoundingClientRect().bottom);
   return { top, bottom: Math.max(top, ...parts) };
 }
 
@@ -84,7 +84,8 @@ export async function followOutput(notebook, cell, start) {
     if (last?.layout === layout() && last.offset !== scroller.scrollTop) return control.abort();
     const drift = last ? position() - last.position : 0;
     if (Math.abs(drift) >= 1) scroller.scrollBy(0, drift);
-    if (last && hasOutput(cell) && !cell.outputHidden) scroller.scrollBy(0, distanceTo(notebook, outputBox(cell)));
+    const isShown = (hasOutput(cell) && !cell.outputHidden) || cell.node.querySelector(".ds-saved"); // the bar has the progress
+    if (last && isShown) scroller.scrollBy(0, distanceTo(notebook, outputBox(cell)));
     last = { position: position(), layout: layout(), offset: scroller.scrollTop };
   };
   if (!isInPage(cell)) notebook.scrollToItem(notebook.widgets.indexOf(cell)).catch(() => {});
