@@ -51,6 +51,7 @@ export class CatchUp {
     let hasPlan = false;
     try {
       this.isBusy = view.runs.isFresh; // a new kernel takes a while to answer, and lacks every name
+      if (this.isBusy && bar.isShown) bar.showProgress();
       await view.panel.sessionContext.ready;
       const plan = await askPlanner(view, "catch_up", cell.model.id);
       hasPlan = true;
@@ -66,9 +67,10 @@ export class CatchUp {
       problem = hasPlan ? NO_PLAN : DROPPED;
     }
     this.isBusy = false;
-    if (problem === DROPPED || cell.isDisposed) return problem;
-    if (problem && !problem.isOwn) view.reader.stayAt(cell);
-    bar.finish(problem);
+    if (cell.isDisposed) return problem;
+    const shown = problem === DROPPED ? undefined : problem;
+    if (shown && !shown.isOwn) view.reader.stayAt(cell);
+    bar.finish(shown);
     return problem;
   }
 }
