@@ -31,7 +31,8 @@ class CodeCell:
 
     def __str__(self) -> str:
         first = self.source.strip().partition("\n")[0]
-        return f"the cell that begins “{first[:60]}”"
+        shown = first if len(first) <= 60 else f"{first[:60].rsplit(maxsplit=1)[0]}…"
+        return f"the cell that begins “{shown}”"
 
 
 class UnclearError(Exception):

@@ -26,7 +26,7 @@ def lacks_a_name(cells: list[CodeCell], target: CodeCell, kernel: Kernel) -> boo
 def loss_from(cell: CodeCell, kernel: Kernel) -> str:
     """Return what running a cell would do to the learner's work in the kernel, if anything."""
     if kernel.has_run(cell):
-        return "has already run, and would run again"
+        return f"has {'failed' if cell.has_failed else 'already run'}, and would run again"
     values = kernel.names if isinstance(kernel.names, Mapping) else {}
     replaced = {name for name in cell.assigns if name in kernel.names}
     replaced |= {name for name, new in _imported_by(cell) if values.get(name, new) is not new}

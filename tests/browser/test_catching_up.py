@@ -160,7 +160,7 @@ def test_a_failing_cell_above_is_shown_and_not_run_again(tab):
     expect(learner.page.get_by_text("division by zero")).to_be_in_viewport()
     learner.select("show")
     learner.press("Shift+Enter")
-    expect(learner.cell("show")).to_contain_text("has already run")
+    expect(learner.cell("show")).to_contain_text("has failed, and would run again")
     assert not learner.has_output("show")
 
 
@@ -196,3 +196,23 @@ def test_a_verdict_is_not_saved_while_a_grade_reads_the_file(tab):
     learner.tab.wait_for_file("dsviz_bookmark")
     learner.tab.wait_for_file("Step 1 of 8 passed")
     assert learner.page.evaluate("saves") == [False, False]
+
+
+def test_a_key_that_comes_before_the_file_is_ready_asks_for_no_kernel(tab):
+    notebook, held = tab(SMALL), []
+    notebook.leave()
+    notebook.page.route("**/checkpoints*", lambda route: held.append(route))
+    notebook.page.goto(notebook.address)
+    notebook.page.wait_for_function("window.jupyterapp?.shell.currentWidget?.model?.cells.length")
+    notebook.js("jupyterapp.commands.execute('notebook:run-cell-and-select-next')")
+    notebook.page.wait_for_timeout(1000)
+    assert held
+    assert notebook.page.locator(".jp-Dialog").count() == 0
+    for route in held:
+        route.continue_()
+    notebook.page.unroute("**/checkpoints*")
+    notebook.js("await sessionContext.ready")
+    learner = Learner(notebook)
+    learner.select("show")
+    learner.press("Shift+Enter")
+    expect(output(learner, "show")).to_have_text("42")

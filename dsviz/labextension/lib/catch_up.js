@@ -68,9 +68,8 @@ export class CatchUp {
     }
     this.isBusy = false;
     if (cell.isDisposed) return problem;
-    const shown = problem === DROPPED ? undefined : problem;
-    if (shown && !shown.isOwn) view.reader.stayAt(cell);
-    bar.finish(shown);
+    if (problem && !problem.isOwn) view.reader.stayAt(cell);
+    bar.finish(problem === DROPPED ? undefined : problem);
     return problem;
   }
 }

@@ -67,7 +67,8 @@ function watchNotebooks(app) {
     if (view && id === "notebook:interrupt-kernel") view.runs.noteInterrupt();
     const runsOneCell = view && (Object.hasOwn(ADVANCES, id) || id === RUN_AND_INSERT) && !args?.isResuming && isOurs(panel.model);
     if (!runsOneCell) return execute();
-    if (view.catchUp.isBusy) return Promise.resolve(false);
+    // Until the file is ready, Jupyter does not know its kernel, and would ask for one.
+    if (view.catchUp.isBusy || !panel.context.isReady) return Promise.resolve(false);
     const run = () => view.catchUp.around(execute);
     return id === RUN_AND_INSERT ? run() : view.reader.run(run, ADVANCES[id], isShiftEnter());
   });
