@@ -61,7 +61,7 @@ function moveToLetter(event, root) {
   if (!option) return;
   event.preventDefault();
   current.scrollIntoView({ block: "nearest" });
-  option.focus();
+  option.focus({ focusVisible: true }); // WebKit would show no ring if the mouse was used before
 }
 
 function showFeedback() {
