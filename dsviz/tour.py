@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from dsviz.check.verdict import Verdict
 from dsviz.narration import Stop, answered, arrives, fault, holds, in_flight, sent
 from dsviz.sim.faults import Crash
@@ -87,7 +89,8 @@ def cluster(leader: Node | None = None) -> Scenario:
         "leader": leader or Leader(),
         "follower": Follower(),
     }
-    return Scenario("A leader and a follower", nodes, 400, Network(15), checks=(read_sees_write,))
+    made = Scenario("A leader and a follower", nodes, 400, Network(15), checks=(read_sees_write,))
+    return replace(made, _labels={"views": {"The value on each server": "disk"}})
 
 
 _LEADER_CONFIRMS = sent("ok", src="leader")

@@ -9,8 +9,8 @@ import sys
 from contextlib import closing
 from pathlib import Path
 
+from dsviz._cells.needs import needs
 from dsviz.draw.columns import as_json
-from dsviz.web.needs import needs
 from dsviz.web.session import Session, leave_out_pictures
 from dsviz.widgets.player import Player
 

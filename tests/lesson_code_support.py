@@ -8,7 +8,7 @@ from types import MappingProxyType, SimpleNamespace
 import nbformat
 from labtools import ROOT
 
-from dsviz.web.needs import needs
+from dsviz._cells.needs import needs
 from dsviz.widgets.controls import Playground
 
 

@@ -44,9 +44,10 @@ MAY_IMPORT = {
     "_what_if": GROUND | {"draw", "sim", "check"},
     "widgets": GROUND | {"answers", "notices", "draw", "sim", "check", "_what_if"},
     "engines": GROUND - {"content"},
-    "grading": GROUND | {"check", "sim", "concepts", "dives", "problems", "shipped"},
+    "grading": GROUND | {"check", "sim", "concepts", "dives", "problems", "shipped", "_cells"},
     "shipped": {"_covers"},
     "_covers": set(),
+    "_cells": set(),
     # The second runtime reuses the engines' workspaces and the sandbox's encoding of values.
     "real": GROUND | {"sim", "engines", "grading", "notices", "__version__"},
 }
@@ -74,7 +75,7 @@ EXCEPTIONS: dict[tuple[str, str], str] = {
 HEAVY = {"IPython", "anywidget", "ipywidgets", "matplotlib", "networkx", "numpy"}
 MAY_DRAW = {"draw", "widgets", "lesson", "authoring", "web", "oncall", "practice"}
 LAZY = {
-    ("dsviz.grading._notebook.magics", "IPython"),  # for a cell that is no Python, if there is one
+    ("dsviz._cells.magics", "IPython"),  # for a cell that is no Python, if there is one
     ("dsviz.check.serializability", "networkx"),  # for the cycles of a dependency graph
 }
 

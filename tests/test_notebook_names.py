@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from dsviz.web._names import _Names
+from dsviz._cells.names import _Names
 
 COURSE = Path(__file__).resolve().parent.parent / "course"
 NOTEBOOKS = sorted(path for path in COURSE.rglob("*.ipynb") if path.parent.name[0] != ".")

@@ -79,6 +79,9 @@ class Notebook:
         return Notebook(self.sources).run(*ids[: ids.index(id) + 1])
 
 
+NODES = "from types import SimpleNamespace as N\nnodes = [N(logs=[[]]), N(logs=[[]])]"
+
+
 @pytest.mark.parametrize(
     "sources",
     [
@@ -93,6 +96,15 @@ class Notebook:
         ["a = []", "def add(to):\n    to.append(1)", "add(a)", "print(a)"],
         ["a = []", "b = a", "b.append(1)", "print(a)"],
         ["a = []", "holder = [a]", "a.append(1)", "print(holder)"],
+        [NODES, "for n in nodes:\n    n.timeout = 5", "print(nodes)"],
+        [NODES, "for i, n in enumerate(nodes[1:]):\n    n.timeout = i", "print(nodes)"],
+        [NODES, "for n in nodes:\n    for log in n.logs:\n        log.append(1)", "print(nodes)"],
+        [NODES, "first, second = nodes", "second.timeout = 5", "print(nodes)"],
+        [NODES, "n = nodes[0]", "logs = n.logs", "logs.clear()", "print(nodes)"],
+        [NODES, "sizes = [n.logs.pop() for n in nodes]", "print(nodes)"],
+        ["cfg = {'a': {}}", "a = cfg['a']; a['n'] = 2", "print(cfg)"],
+        ["cfg = {'a': []}", "for a in cfg.values():\n    a += [1]", "print(cfg)"],
+        ["big = [1]", "small = 2\ndel big", "print(small)"],
         ["import heapq", "h = []", "heapq.heappush(h, 1)", "print(h)"],
         ["import random", "random.seed(1)", "x = random.random()", "print(random.random())"],
         ["it = iter(range(5))", "first = next(it)", "print(list(it))"],
@@ -113,6 +125,11 @@ def test_a_learners_cell_that_changes_a_name_is_run(sources):
         "Player(scenario, faults=faults)",
         "trace = scenario.run(1)",
         "def later():\n    faults.append(1)",
+        "for fault in faults:\n    print(fault.at)",
+        "first = faults[0]\nfirst = 2",
+        "some = faults[:]\nsome.clear()",
+        "for one in range(len(faults)):\n    one += 1",
+        "cfg = {'a': {}}\na = cfg['a']\na['n'] = 2",
         "other = [*faults]\nother.append(1)",
     ],
 )
@@ -181,6 +198,17 @@ def test_a_server_is_taken_through_its_cells_and_started_again_if_it_is_past_the
     assert running.stopped
     assert notebook.resume("engine-back") == (section[2:], back)
     assert not {"engine-start"} & set(plan({"metadata": {}, "cells": cells}, "engine-valkey").cells)
+
+
+def test_a_server_is_stopped_although_its_class_comes_from_a_cell_that_has_run(monkeypatch):
+    monkeypatch.setattr(Postgres, "available", lambda: "this test hides it.")
+    start = "pg = Postgres.open('15-offset-management-transaction')"
+    notebook = Notebook({"setup": "from dsviz.engines import Postgres", "start": start, "end": "1"})
+    notebook.run("setup", "start")
+    notebook.ask("stop_servers", ["end"])
+    assert not notebook.names["pg"].stopped
+    notebook.ask("stop_servers", ["start"])
+    assert notebook.names["pg"].stopped
 
 
 @pytest.mark.parametrize(

@@ -9,6 +9,7 @@ from urllib.parse import unquote
 import pytest
 
 from dsviz import Crash
+from dsviz._cells.needs import needs
 from dsviz.concepts.consensus.demos import leaders
 from dsviz.content import concepts, terms
 from dsviz.draw.export import PLAYER_STYLES
@@ -19,7 +20,6 @@ from dsviz.web.app import ROOT, _files
 from dsviz.web.contents import labs_page
 from dsviz.web.front import SEED
 from dsviz.web.glossary import glossary_page
-from dsviz.web.needs import needs
 from dsviz.web.outline import page_of
 from dsviz.web.pages import KEPT, cells_of, coloured, prose
 from dsviz.web.review import sheet

@@ -19,10 +19,10 @@ import nbformat
 from labtools import ROOT
 from what_if_rules import RULES, visible
 
+from dsviz._cells.needs import needs
 from dsviz._what_if.story import blame
 from dsviz.sim.faults import FAULTS, Restart, fault_from_dict
 from dsviz.trace import _exception_note
-from dsviz.web.needs import needs
 from dsviz.widgets.controls import Playground
 from dsviz.widgets.futures import Runs
 from dsviz.widgets.menus import menus

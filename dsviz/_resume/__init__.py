@@ -122,8 +122,7 @@ def drafts_of_checks(notebook: dict[str, Any], checks: Sequence[str]) -> dict[st
 
 def stop_servers(notebook: dict[str, Any], ids: Container[str], names: Mapping[str, Any]) -> None:
     """Stop the servers that these cells start again. They would keep running, without a name."""
-    chosen = [cell for cell in _code_cells(notebook) if cell.id in ids]
-    for server in map(names.get, servers_started_by(chosen)):
+    for server in map(names.get, servers_started_by(ids, _code_cells(notebook))):
         if getattr(server, "stopped", True) is False:
             server.stop()
 

@@ -6,9 +6,9 @@ import ast
 from collections.abc import Container, Sequence
 from typing import Any, NamedTuple
 
-from dsviz.grading._notebook.magics import parsable, python_of
-from dsviz.grading._notebook.statements import statements
-from dsviz.web._names import _Names
+from dsviz._cells.magics import parsable, python_of
+from dsviz._cells.names import _Names
+from dsviz._cells.statements import statements
 
 
 class CodeCell:

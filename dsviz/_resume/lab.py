@@ -7,11 +7,11 @@ from collections.abc import Container, Iterable
 from itertools import islice
 from typing import Any
 
+from dsviz._cells.magics import parsable
+from dsviz._cells.side_effects import with_side_effects
+from dsviz._cells.statements import Statement, statements
 from dsviz._resume.cells import CodeCell, Kernel, UnclearError
 from dsviz.grading._notebook.check_records import output_metadata
-from dsviz.grading._notebook.magics import parsable
-from dsviz.grading._notebook.side_effects import with_side_effects
-from dsviz.grading._notebook.statements import Statement, statements
 from dsviz.grading.lab import lab_named
 from dsviz.grading.submission import Submission, grade_id, submitted
 

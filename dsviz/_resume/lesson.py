@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Container, Iterator, Mapping
 
+from dsviz._cells.magics import parsable, python_of
+from dsviz._cells.namespace import EVERYTHING, Kind, follow
+from dsviz._cells.needs import needs
 from dsviz._resume.cells import CodeCell, Kernel
-from dsviz.grading._notebook.magics import parsable, python_of
-from dsviz.web._namespace import EVERYTHING, Kind, follow
-from dsviz.web.needs import needs
 
 
 def cells_in_lesson(cells: list[CodeCell], target: CodeCell, kernel: Kernel) -> list[CodeCell]:
@@ -51,7 +51,11 @@ def _is_usable(name: str, kernel: Kernel) -> bool:
     return name == EVERYTHING or (name in kernel.names and not is_stopped)
 
 
-def servers_started_by(cells: list[CodeCell]) -> list[str]:
-    """Return the names that these cells bind to new servers."""
-    namespace, _ = follow([cell.python for cell in cells])
-    return [name for name, value in namespace.items() if value.kind is Kind.SERVER]
+def servers_started_by(chosen: Container[str], cells: list[CodeCell]) -> Iterator[str]:
+    """Yield the names that the cells with these ids bind to new servers."""
+    sources = [cell.python for cell in cells]
+    for cell in cells:
+        if cell.id in chosen:  # the server's class may come from any cell above
+            for name, value in follow(sources[: cell.place + 1])[0].items():
+                if value.kind is Kind.SERVER and value.makers[0] == cell.place:
+                    yield name

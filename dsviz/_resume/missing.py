@@ -7,8 +7,8 @@ import builtins
 import sys
 from collections.abc import Iterator, Mapping
 
+from dsviz._cells.namespace import EVERYTHING, follow
 from dsviz._resume.cells import CodeCell, Kernel
-from dsviz.web._namespace import EVERYTHING, follow
 
 
 def lacks_a_name(cells: list[CodeCell], target: CodeCell, kernel: Kernel) -> bool:

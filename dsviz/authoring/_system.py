@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 
 import dsviz
+from dsviz._cells.needs import needs
 from dsviz.authoring.lesson_files import Lesson
 from dsviz.authoring.plumbing import statements
 from dsviz.concepts import name_of
-from dsviz.web.needs import needs
 
 TAG = "system"
 DEFINITIONS = (ast.ClassDef, ast.FunctionDef)

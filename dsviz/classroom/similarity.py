@@ -12,10 +12,10 @@ from collections.abc import Iterable, Mapping
 from itertools import combinations
 from typing import NamedTuple
 
+from dsviz._cells.syntax import NOT_PYTHON, tree
 from dsviz.content._installation import notebooks_of
 from dsviz.grading.kit import packed
 from dsviz.grading.submission import read_submission
-from dsviz.grading.syntax import NOT_PYTHON, tree
 
 THRESHOLD = 0.8  # of the larger submission's fingerprints
 FEWEST = 150  # fingerprints, or about ten lines: shorter answers are alike by necessity

@@ -11,6 +11,13 @@ from dsviz.content import _wording
 _Scenario = TypeVar("_Scenario", bound=Any)  # content does not import the simulator
 
 
+def labels_in(folder: Path) -> dict[str, dict[str, str]]:
+    """Return the labels of a folder's ``cast.toml``, which need not exist."""
+    path = folder / "cast.toml"
+    labels = _wording.read(path).get("labels", {}) if path.is_file() else {}
+    return {sort: dict(templates) for sort, templates in labels.items()}
+
+
 @dataclass(frozen=True)
 class Cast:
     """Marks a scenario as a lesson's, and applies a `table` of the ``cast.toml`` beside a module.
@@ -28,9 +35,7 @@ class Cast:
         folder = Path(self.module_file).parent
         path = folder / "cast.toml"
         members = _wording.read(path)[self.table] if self.table else scenario._cast
-        labels = _wording.read(path).get("labels", {}) if path.is_file() else {}
-        labels = {sort: dict(templates) for sort, templates in labels.items()}
         cast = {id: dict(member) for id, member in members.items()}
         return replace(
-            scenario, _cast=cast, _labels=labels or scenario._labels, _lesson=str(folder)
+            scenario, _cast=cast, _labels=labels_in(folder) or scenario._labels, _lesson=str(folder)
         )

@@ -167,7 +167,7 @@ def marked_sections(
 ) -> list[Section]:
     """Return the data at `t` ms with each section's `lost` records, and each row's emphasis.
 
-    A row lists its `bad` and `pointed` cells, and says whether it is `dimmed` or its node `down`.
+    A row lists its `bad` and `pointed` cells, and says whether it is `dimmed`, and its `outage`.
     """
     violations, highlight = visible_at(violations, t), highlight or {}
     offending = [
@@ -175,15 +175,13 @@ def marked_sections(
     ]
     cells, texts = highlight.get("cells", ()), highlight.get("texts", ())
     wanted = [*offending, *cells, *((one["row"], text) for text in texts for one in trace.views)]
-    sections = sections_at(trace.views, t, places=places, wanted=wanted)
+    sections = sections_at(columns_of(trace).get("views", ()), t, places=places, wanted=wanted)
     rows = [row for section in sections for row in section["rows"]]
     labels = [*highlight.get("nodes", ()), *highlight.get("rows", ())]
-    data, names = columns_of(trace), list(trace.nodes)
-    down = {name for i, name in enumerate(names) if _down_since(data, i, t) is not None}
     for row in rows:
-        is_own = row["label"] == row["node"] or row["label"] not in trace.nodes
-        is_own &= row["label"] not in ("disk", "page cache")  # these outlive the process
-        row["bad"], row["down"] = _bad(row, offending), row["node"] in down and is_own
+        if row["outage"] == "down" and row["label"] in trace.nodes.keys() - {row["node"]}:
+            row["outage"] = ""  # the row is named after another node, which is not down
+        row["bad"] = _bad(row, offending)
         row["pointed"] = _bad(row, [*cells, *((row["label"], text) for text in texts)])
     meant = [bool(row["bad"] or row["pointed"] or row["label"] in labels) for row in rows]
     for row, is_meant in zip(rows, meant, strict=True):

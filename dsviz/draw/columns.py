@@ -18,6 +18,7 @@ from typing import Any
 
 from dsviz.draw._failure import stall_threshold
 from dsviz.draw._icons import icon_of
+from dsviz.draw._outages import with_outages
 from dsviz.draw.chips import LINK_FAULTS, chip, end_of, fault_columns, stored_form
 from dsviz.draw.flights import FATES, Flights, tidy
 from dsviz.draw.labels import _REFUSALS, _request_label, attribute_text, lines_of, short
@@ -45,7 +46,7 @@ def columns(
     new ones are added to it, so that a kind keeps its colour from one run to the next.
     """
     made = _Columns(trace, kinds).finish(positions)
-    made |= {"views": trace.views} if trace.views else {}
+    made |= {"views": with_outages(trace, made)} if trace.views else {}
     return made | {"verdicts": places_of(trace, made, verdicts)}
 
 

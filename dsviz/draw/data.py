@@ -6,6 +6,8 @@ from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from dsviz.draw._outages import ERASED, outage_at
+
 Row = dict[str, Any]
 Section = dict[str, Any]
 
@@ -41,13 +43,22 @@ def sections_at(
             positions = groups.get(("position", title), [])
             section = _logs(members, positions, t, [*offending, *wanted], places)
         elif kind not in ("position", "status"):
-            rows = [row | {"node": one["node"]} for one, frame in members for row in frame["rows"]]
+            rows = [row | _source(one, t) for one, frame in members for row in frame["rows"]]
             section = members[0][1] | {"rows": rows}
         else:
             continue
+        for row in section["rows"]:
+            if kind == "queue" and row["outage"] == ERASED and row["cells"]:
+                row["note"] = ""  # nothing is waiting any more
         rows = [row | {"bad": _bad(row, offending)} for row in section["rows"]]
         found.append(section | {"kind": kind, "title": title, "rows": rows})
+        if "figure" in section:  # it has no row that could say so
+            found[-1] |= _source(members[0][0], t)
     return found
+
+
+def _source(track: dict[str, Any], t: float) -> Row:
+    return {"node": track["node"], "outage": outage_at(track, t)}
 
 
 def _logs(
@@ -56,10 +67,10 @@ def _logs(
     first = members[0][1]["first"]
     markers = [
         [
-            m
+            [name, count, outage_at(one, t) if one is not track else ""]
             for one, at in ((track, frame), *positions)
             if one["row"] == track["row"]
-            for m in at["markers"]
+            for name, count in at["markers"]
         ]
         for track, frame in members
     ]
@@ -72,18 +83,21 @@ def _logs(
         if track["row"] == row
     ]
     longest = max(frame["length"] for _, frame in members)
-    wanted += [longest - 1, *(count - 1 for own in markers for _, count in own)]
+    wanted += [longest - 1, *(count - 1 for own in markers for _, count, _ in own)]
     wanted += [frame["length"] - 1 for _, frame in members]
     wanted += range(longest - 1, longest - 1 - most, -1)
     shown = sorted(list(dict.fromkeys(p for p in wanted if 0 <= p < longest))[:most])
     rows = [
         {
             "label": track["row"],
-            "node": track["node"],
+            **_source(track, t),
             "cells": [_cell_at(track["cells"][p], t) for p in shown if p < frame["length"]],
             "numbers": [p + first for p in shown if p < frame["length"]],
             "solid": sum(p < frame["solid"] for p in shown),
-            "markers": [[_marker(name, n), sum(p < n for p in shown)] for name, n in own],
+            "markers": [
+                [_labeled(_marker(name, n), outage), sum(p < n for p in shown)]
+                for name, n, outage in own
+            ],
             "note": "" if frame["length"] else "empty",
         }
         for (track, frame), own in zip(members, markers, strict=True)
@@ -114,13 +128,18 @@ def _marker(name: str, place: int) -> str:
     return f"{name}{' at' if name[-1:].isdigit() else ''} {place:,}"
 
 
+def _labeled(text: str, outage: str | None) -> str:
+    return f"{text} ({outage})" if outage else text
+
+
 def described(section: Section) -> str:
     """Return a section as sentences, for alt text."""
     rows = [section["figure"]["description"]] if "figure" in section else []
     for row in section["rows"]:
         texts = [cell[0] for cell in row["cells"] if cell]
+        label = _labeled(row["label"], row.get("outage"))
         notes = [*(text for text, _ in row.get("markers", ())), row.get("note")]
-        rows.append(f"{row['label']}: {', '.join(filter(None, [*texts, *notes]))}.")
+        rows.append(f"{label}: {', '.join(filter(None, [*texts, *notes]))}.")
     if section.get("lost"):
         rows.append(f"Lost: {', '.join(section['lost'])}.")
-    return " ".join([f"{section['title']}.", *rows])
+    return " ".join([f"{_labeled(section['title'], section.get('outage'))}.", *rows])

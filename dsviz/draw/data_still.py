@@ -6,7 +6,8 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from dsviz.draw.data import Row, Section
+from dsviz.draw._outages import ERASED
+from dsviz.draw.data import Row, Section, _labeled
 from dsviz.draw.figure import Sheet
 from dsviz.draw.measure import Box, fit, text_width
 from dsviz.draw.theme import KIND_COLOURS
@@ -37,11 +38,12 @@ def draw_sections(
     sheet: Sheet, sections: Sequence[Section], left: float, y: float, width: float
 ) -> None:
     """Draw sections one below the other, from `y` down."""
-    labels = [_label(row) for section in sections for row in section["rows"]]
+    labels = [line for section in sections for row in section["rows"] for line in _label(row)]
     labels += ["lost" for section in sections if section.get("lost")]
     gutter = min(max((text_width(one, SIZE, True) for one in labels), default=0) + 10, width / 3)
     for section in sections:
-        title = sheet.text(left, y + 12, section["title"], size=11, bold=True, align="left")
+        heading = _labeled(section["title"], section.get("outage"))
+        title = sheet.text(left, y + 12, heading, size=11, bold=True, align="left")
         legend = fit(section.get("legend", ""), left + width - title[2] - 8, 9.5)
         sheet.text(title[2] + 8, y + 12, legend, size=9.5, colour="soft", align="left")
         y += TITLE
@@ -56,15 +58,16 @@ def draw_sections(
             sheet.text(x, y + 5, fit(name, step - 3, 9.5), size=9.5, colour="soft")
         y += COLUMNS * bool(columns)
         if figure := section.get("figure"):
-            _figure(sheet, figure, left + min(0.0, width - _FIGURE) / 2, y)
+            is_erased = section.get("outage") == ERASED
+            _figure(sheet, figure, left + min(0.0, width - _FIGURE) / 2, y, is_erased)
             y += figure["height"]
         for number, row in enumerate(rows):
             if not number or row["label"] != rows[number - 1]["label"]:
-                label, dimmed = fit(_label(row), gutter - 6, SIZE, True), bool(row.get("dimmed"))
-                color = "soft" if dimmed else "ink"
-                sheet.text(
-                    left, y + 12, label, size=SIZE, bold=not dimmed, colour=color, align="left"
-                )
+                lines, dimmed = _label(row), bool(row.get("dimmed"))
+                style = {"bold": not dimmed, "colour": "soft" if dimmed else "ink", "align": "left"}
+                for place, line in enumerate(lines):
+                    middle = y + 12 + 12 * place - 6 * (len(lines) - 1)
+                    sheet.text(left, middle, fit(line, gutter - 6, SIZE, True), size=SIZE, **style)
             _row(sheet, row, left + gutter, y, step, left + width)
             y += _row_height(row)
         if section.get("lost"):
@@ -73,8 +76,10 @@ def draw_sections(
             y += ROW
 
 
-def _label(row: Row) -> str:
-    return f"{row['label']} (down)" if row.get("down") else str(row["label"])
+def _label(row: Row) -> list[str]:
+    """Return the lines of a row's label. On one, a long label would take room from the cells."""
+    label, outage = str(row["label"]), row.get("outage")
+    return [_labeled(label, outage)] if outage in (None, "", "down") else [label, f"({outage})"]
 
 
 def _lost(sheet: Sheet, texts: Sequence[str], x: float, y: float, right: float) -> None:
@@ -118,7 +123,10 @@ def _cell(sheet: Sheet, box: Box, cell: Sequence[Any], row: Row, place: int) -> 
     fill = sheet.mix("background", KIND_COLOURS[color], 0.2) if color >= 0 else "fill_node"
     edge, width, ink, faint = "edge", 1.0, "ink", "soft"
     dash = (3, 2) if place >= row.get("solid", math.inf) else ()
-    if look == "tombstone":
+    if row.get("outage") == ERASED:
+        fill, ink, dash = "background", "soft", (1, 2)
+        _hatch(sheet, box)
+    elif look == "tombstone":
         fill, ink, faint = "ink", "background", "background"
     elif look == "shadowed" or row.get("dimmed"):
         fill = "background" if look else sheet.mix("background", fill, 0.35)
@@ -133,12 +141,22 @@ def _cell(sheet: Sheet, box: Box, cell: Sequence[Any], row: Row, place: int) -> 
     sheet.text(middle, box[1] + (15 if tag else 12), text, size=SIZE, colour=ink)
 
 
-def _figure(sheet: Sheet, figure: Mapping[str, Any], left: float, top: float) -> None:
+def _hatch(sheet: Sheet, box: Box) -> None:
+    left, top, right, bottom = box[0] + 2, box[1] + 2, box[2] - 2, box[3] - 2
+    for offset in range(6, int(right - left + bottom - top), 7):
+        rise, run = min(offset, bottom - top), min(offset, right - left)
+        ends = [(left + offset - rise, top + rise), (left + run, top + offset - run)]
+        sheet.line(ends, colour="line", width=1.0, z=3)
+
+
+def _figure(
+    sheet: Sheet, figure: Mapping[str, Any], left: float, top: float, is_erased: bool
+) -> None:
     def at(x: float, y: float) -> tuple[float, float]:
         return left + x, top + y
 
     for z, shape in enumerate(figure["shapes"]):
-        dimmed, pointed = shape.get("dimmed"), shape.get("pointed")
+        dimmed, pointed = is_erased or shape.get("dimmed"), shape.get("pointed")
         color = sheet.mix("background", shape["color"], 0.45 if dimmed else 1.0)
         if "line" in shape:
             points, dash = [at(*point) for point in shape["line"]], (4, 3) * ("dashed" in shape)

@@ -14,6 +14,9 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from dsviz._cells.magics import python_of
+from dsviz._cells.statements import Statement
+from dsviz._cells.syntax import NOT_PYTHON, tree
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._notebook.arithmetic import _named_numbers, worked_out
 from dsviz.grading._notebook.cell import Cell
@@ -21,13 +24,10 @@ from dsviz.grading._notebook.check_records import checked_cells
 from dsviz.grading._notebook.extraction import gathered
 from dsviz.grading._notebook.json_errors import cause
 from dsviz.grading._notebook.lab_versions import class_names, for_classes, in_version
-from dsviz.grading._notebook.magics import python_of
 from dsviz.grading._notebook.other_answers import OtherAnswer, other_answers
 from dsviz.grading._notebook.python_version import Written, version_of
 from dsviz.grading._notebook.released_given import GivenCell
-from dsviz.grading._notebook.statements import Statement
 from dsviz.grading.lab import Lab, Questions, all_labs, lab_named
-from dsviz.grading.syntax import NOT_PYTHON, tree
 
 MAX_BYTES = 50_000_000  # most of a large notebook are its outputs
 NO_LAB = "is not a lab of this course"

@@ -41,7 +41,7 @@ class Scenario:
     sync_ms: float = 1.0
     #: By node id, the display name and place that `dsviz.content._cast` has read.
     _cast: Mapping[str, dict[str, Any]] = field(default_factory=dict, repr=False, compare=False)
-    #: Templates for the labels of `messages` and `requests`, from the same file.
+    #: Templates for the labels of `messages` and `requests`, and what `views` show, from that file.
     _labels: Mapping[str, Any] = field(default_factory=dict, repr=False, compare=False)
     #: Yields further data views from a trace: see `derived_tracks`.
     _views: Callable[[Trace], Iterable[Any]] | None = field(default=None, repr=False, compare=False)
@@ -105,7 +105,10 @@ class Scenario:
             trace = Trace(self.name, seed, duration, kernel.roles, chosen, records, tracks, cast)
             if views:
                 trace._labels = self._labels
-                trace.views = derived_tracks(self._views, trace) + tracks if self._views else tracks
+                if self._views:
+                    derived = derived_tracks(self._views, trace)
+                    trace.views = derived + tracks
+                    trace._labels = {**self._labels, "derived": len(derived)}
             return trace
 
         if until is not None:

@@ -11,7 +11,7 @@ import sys
 from contextlib import closing
 from pathlib import Path
 
-from dsviz.web.needs import needs
+from dsviz._cells.needs import needs
 from dsviz.web.session import Session, leave_out_pictures
 from dsviz.widgets.player import Player
 

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from bs4 import Tag
 
+from dsviz._cells.needs import needs
 from dsviz.authoring.plumbing import defines_code
 from dsviz.errors import DsvizError
 from dsviz.slides._lecture import _lecture, _spoken
@@ -21,7 +22,6 @@ from dsviz.slides.layout import Slide, paginate
 from dsviz.slides.players import run_players
 from dsviz.slides.questions import Questions, _review, asks
 from dsviz.slides.text import Text, elements
-from dsviz.web.needs import needs
 from dsviz.web.pages import ELSEWHERE, Cell, cells_of
 
 

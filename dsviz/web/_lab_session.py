@@ -8,9 +8,9 @@ from types import ModuleType
 from typing import Any, NamedTuple
 
 from dsviz import lesson
-from dsviz.grading._notebook.magics import parsable, python_of
+from dsviz._cells.magics import parsable, python_of
+from dsviz._cells.needs import needs
 from dsviz.lesson._lab import _frontend
-from dsviz.web.needs import needs
 from dsviz.web.session import Output, Session
 
 

@@ -15,11 +15,11 @@ from nbconvert.filters import Highlight2HTML
 from nbconvert.filters.markdown_mistune import markdown2html_mistune
 
 from dsviz import old_names
+from dsviz._cells.needs import needs
 from dsviz._covers import covers
 from dsviz.authoring.plumbing import defines_code
 from dsviz.errors import DsvizError
 from dsviz.web.app import ROOT
-from dsviz.web.needs import needs
 from dsviz.web.session import Output, Session
 from dsviz.widgets.adversary import challenges
 from dsviz.widgets.kit.prediction import RUN_TO_ANSWER

@@ -22,8 +22,8 @@ from types import CodeType, ModuleType
 from typing import Any
 
 import dsviz
+from dsviz._cells.needs import needs
 from dsviz.errors import DsvizError
-from dsviz.web.needs import needs
 
 Output = dict[str, Any]
 

@@ -7,8 +7,8 @@ from pathlib import Path
 from textwrap import indent
 from typing import Any
 
+from dsviz._cells.needs import needs
 from dsviz.concepts import name_of
-from dsviz.web.needs import needs
 
 FILE = Path(__file__).with_name("retired_players.toml")
 NOTE = "This run is from an earlier version of the lesson."

@@ -308,3 +308,35 @@ def test_a_read_only_lab_is_graded_unless_its_code_was_edited(tab):
     lab.edit("reply", "# not in the file")
     lab.cell("submit").get_by_role("button", name="Save and grade").click()
     expect(lab.cell("submit")).to_contain_text("unsaved changes")
+
+
+LINKED = """import ipywidgets as w
+a, b, unused = w.IntSlider(), w.IntText(), w.Button()
+w.jslink((a, "value"), (b, "value"))
+w.VBox([a, b])"""
+
+
+def test_a_notebook_that_is_not_ours_keeps_its_widget_state_only_if_it_is_trusted(tab):
+    def models():
+        return {
+            id: one.model_name for id, one in notebook.read().metadata.widgets[STATE].state.items()
+        }
+
+    notebook = tab({"linked": LINKED})
+    notebook.run("linked")
+    notebook.cell("linked").locator("input").wait_for()
+    notebook.leave()
+    saved, first_day = notebook.read(), models()
+    assert {"LinkModel", "ButtonModel"} <= set(first_day.values())
+    notebook.open()
+    field = notebook.cell("linked").locator("input")
+    field.fill("7")
+    field.press("Enter")
+    expect(notebook.cell("linked").locator(".widget-readout")).to_have_text("7")
+    notebook.leave()
+    assert models() == first_day
+    saved.cells[0].source += "  # from a classmate"
+    notebook.write(saved, trusted=False)
+    notebook.open()
+    notebook.leave()
+    assert models() == {}

@@ -6,8 +6,8 @@ from lesson_code_support import code_cells
 from playwright.sync_api import expect
 from web_support import build_site, served
 
+from dsviz._cells.needs import needs
 from dsviz.concepts.failover.playground import MISSIONS
-from dsviz.web.needs import needs
 
 LESSON = "03-failover"
 

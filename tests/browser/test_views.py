@@ -7,8 +7,8 @@ from playwright.sync_api import expect
 from views_support import SCENARIO
 
 from dsviz import Player
+from dsviz._cells.needs import needs
 from dsviz.draw.data import sections_at
-from dsviz.web.needs import needs
 
 STOPS = [(25, "Agreed", "Both logs are equal."), (155, "Wrong", "Entry 7 <i>is</i> wrong.")]
 

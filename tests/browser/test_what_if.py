@@ -102,6 +102,19 @@ def test_the_picture_does_not_contradict_a_crash_or_a_power_loss(watch):
     assert player.root.evaluate(shows_disks)
 
 
+def test_memory_is_drawn_as_erased_and_the_disk_is_not(watch):
+    player = watch("import dsviz\ndsviz.open_lab('00-your-first-node').demo()", inspect=False)
+    memory, disk = (player.root.get_by_role("table", name=one) for one in ("in memory", "on disk"))
+    look = "cell => getComputedStyle(cell).backgroundImage"
+    for stop, is_down in ((3, True), (4, False)):
+        player.root.get_by_role("button", name=f"Stop {stop}:").click()
+        player.wait_for_text("s1 (erased)", gone=not is_down)
+        assert ("gradient" in memory.locator(".ds-entry").first.evaluate(look)) == is_down
+        assert "client-7" in memory.inner_text()
+        assert disk.locator(".ds-entry").first.evaluate(look) == "none"
+        assert "erased" not in disk.inner_text()
+
+
 def test_old_data_is_marked_until_a_restarted_node_has_synced(watch):
     cell = """
 from dsviz import Crash, Node, Player, Restart, Scenario, views

@@ -16,6 +16,7 @@ import nbformat
 import pytest
 from labtools import ROOT, answers, notebook, written
 
+from dsviz._cells.syntax import tree
 from dsviz.classroom.course import make_course
 from dsviz.classroom.feedback import page
 from dsviz.classroom.handed_in import rebuilt
@@ -25,7 +26,6 @@ from dsviz.errors import DsvizError
 from dsviz.grading.grade import mark
 from dsviz.grading.lab import Mark, Result, all_labs, lab_named
 from dsviz.grading.submission import parsed, read_submission
-from dsviz.grading.syntax import tree
 from dsviz.grading.variant import variant
 
 SLUG = "04-quorum"

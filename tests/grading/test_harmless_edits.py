@@ -10,7 +10,7 @@ import pytest
 from labtools import ROOT
 from marked import _marked, told
 
-from dsviz.grading._notebook.magics import python_of
+from dsviz._cells.magics import python_of
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import grade_id, source_of, submitted

@@ -1,12 +1,12 @@
 """The given code and the database keep the promises of "What you are given"."""
 
 from dsviz import Crash, Duplicate, Loss, Restart
+from dsviz._cells.needs import needs
 from dsviz.grading.lab import lab_named
 from dsviz.grading.run import run_check
 from dsviz.grading.source import compiled, executed
 from dsviz.problems._nodes import cluster
 from dsviz.problems._service import Service
-from dsviz.web.needs import needs
 
 
 def results_of(program, *faults):

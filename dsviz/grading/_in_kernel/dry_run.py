@@ -15,9 +15,9 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any
 
+from dsviz._cells.statements import Statement, statements
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._in_kernel.step_classes import _namespace
-from dsviz.grading._notebook.statements import Statement, statements
 from dsviz.grading.grade import Bench
 from dsviz.grading.lab import Case, Check, Classes, Lab
 from dsviz.grading.sandbox.nursery import InfrastructureError

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
+from dsviz._cells.magics import python_of
 from dsviz.grading._in_kernel.step_classes import Cells, _namespace, defining_cells
 from dsviz.grading._notebook.cell import Cell
-from dsviz.grading._notebook.magics import python_of
 from dsviz.grading._notebook.released_given import GivenCell, fingerprint
 from dsviz.grading.lab import Lab
 from dsviz.grading.source import compiled

@@ -10,12 +10,12 @@ from itertools import takewhile
 from types import FunctionType
 from typing import Any
 
+from dsviz._cells.magics import python_of
+from dsviz._cells.syntax import NOT_PYTHON, tree
 from dsviz.grading._lab_data.guide import Guide
 from dsviz.grading._notebook.lab_versions import class_names
-from dsviz.grading._notebook.magics import python_of
 from dsviz.grading.lab import Lab
 from dsviz.grading.submission import source_of
-from dsviz.grading.syntax import NOT_PYTHON, tree
 
 Cells = Sequence[Mapping[str, Any]]
 

@@ -7,6 +7,7 @@ from collections.abc import Collection
 from pathlib import Path
 from statistics import median
 
+from dsviz.content._cast import labels_in
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_data import designs, locations
 from dsviz.grading._lab_data.guide import Benchmark, Guide
@@ -31,6 +32,11 @@ def guide_of(lab: Lab) -> Guide:
 def place(lab: Lab) -> Path:
     """Return the file that `make labs` writes."""
     return locations.folder_of(lab.slug) / "lab" / "recording.json"
+
+
+def labels_of(lab: Lab) -> dict[str, dict[str, str]]:
+    """Return what the players should know about a lab's data views."""
+    return labels_in(place(lab).parent)
 
 
 def costs(lab: Lab, scenario: Scenario, seed: int = SEED) -> dict[str, str]:
@@ -79,5 +85,5 @@ def recorded(lab: Lab) -> tuple[Trace, dict[str, str]]:
     except FileNotFoundError:
         raise DsvizError(f"lab {lab.slug} has not been recorded yet; run `make labs`") from None
     trace = Trace.from_jsonl(parts["trace"])
-    trace.views = parts["views"]
+    trace.views, trace._labels = parts["views"], labels_of(lab)
     return trace, parts["costs"]

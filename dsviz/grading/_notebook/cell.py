@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from dsviz.grading._notebook.statements import Statement, statements
+from dsviz._cells.statements import Statement, statements
 
 
 @dataclass(eq=False)

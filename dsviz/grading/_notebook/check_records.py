@@ -13,11 +13,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import FunctionType
 from typing import Any, NamedTuple
 
+from dsviz._cells.magics import python_of
+from dsviz._cells.side_effects import with_side_effects
+from dsviz._cells.statements import needed, statements
 from dsviz.grading._notebook.cell import Cell
-from dsviz.grading._notebook.magics import python_of
 from dsviz.grading._notebook.rebinding import always_binds
-from dsviz.grading._notebook.side_effects import with_side_effects
-from dsviz.grading._notebook.statements import needed, statements
 
 
 class Entry(NamedTuple):

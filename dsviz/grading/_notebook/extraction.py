@@ -14,12 +14,12 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import islice
 
+from dsviz._cells.side_effects import with_side_effects
+from dsviz._cells.statements import Statement, needed, statements
 from dsviz.grading._notebook.cell import Cell
 from dsviz.grading._notebook.check_records import checked_cells
 from dsviz.grading._notebook.execution_counts import drafts, unique_counts
 from dsviz.grading._notebook.rebinding import Placed, superseded
-from dsviz.grading._notebook.side_effects import with_side_effects
-from dsviz.grading._notebook.statements import Statement, needed, statements
 from dsviz.grading.lab import Lab
 from dsviz.grading.source import GIVEN
 

@@ -12,7 +12,7 @@ import builtins
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
-from dsviz.grading._notebook.statements import Statement, needed
+from dsviz._cells.statements import Statement, needed
 
 _BUILT_IN = frozenset(dir(builtins))
 

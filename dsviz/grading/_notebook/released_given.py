@@ -12,8 +12,8 @@ from functools import cache
 from hashlib import sha256
 from pathlib import Path
 
+from dsviz._cells.statements import Statement, statements
 from dsviz.grading._notebook.cell import Cell
-from dsviz.grading._notebook.statements import Statement, statements
 from dsviz.grading.lab import Lab, all_labs
 
 FILE = Path(__file__).with_name("released_given.json")

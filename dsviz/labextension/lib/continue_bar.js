@@ -53,7 +53,7 @@ export class ContinueBar {
       event.preventDefault();
       if (!this.#progress) this.#say("Click Continue first.", "A saved view cannot respond to that.", true);
     });
-    if (cell.placeholder) cell.ready.then(() => cell.isDisposed || this.#draw());
+    if (cell.isPlaceholder()) cell.ready.then(() => cell.isDisposed || this.#draw());
   }
 
   get isShown() {

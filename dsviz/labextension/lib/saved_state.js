@@ -1,6 +1,6 @@
 // Decides which widget state a notebook's file has, and when it is saved.
 
-import { codeCells, sourceOf } from "./cells.js";
+import { codeCells, isOurs, sourceOf } from "./cells.js";
 import { serializeSaves } from "./internals.js";
 
 const WIDGET_STATE = "application/vnd.jupyter.widget-state+json";
@@ -14,10 +14,13 @@ const SHARED_SAVE_TRIES = 6;
 
 const idsIn = (value) => [...JSON.stringify(value ?? null).matchAll(REFERENCE)].map((found) => found[1]);
 
-/** Return the states that the outputs of these cells show. */
+/** Return the states that the outputs of these cells show, and the links between them. */
 function shownBy(cells, states) {
   const shown = new Set(cells.flatMap((cell) => idsIn(cell.outputs.toJSON())));
   for (const id of shown) idsIn(states[id]?.state).forEach((child) => shown.add(child));
+  const isLink = ({ model_name: name, state }) => /LinkModel$/.test(name) && idsIn(state).some((id) => shown.has(id));
+  for (const [id, saved] of Object.entries(states)) if (isLink(saved)) shown.add(id);
+  for (const id of shown) idsIn(states[id]?.state).forEach((end) => shown.add(end));
   return Object.fromEntries(Object.entries(states).filter(([id]) => shown.has(id)));
 }
 
@@ -92,20 +95,24 @@ export class SavedState {
     const { dirty } = model;
     const states = model.getMetadata("widgets")?.[WIDGET_STATE]?.state ?? {};
     // Jupyter gives a file without cells a trusted one, so trust alone is not enough.
-    this.#states = this.#areCellsTrusted ? withoutStaleProgress(shownBy(codeCells(model), states)) : {};
+    const isSigned = this.#areCellsTrusted && codeCells(model).some((cell) => sourceOf(cell) || cell.outputs.length);
+    if (!isSigned) this.#states = {};
+    else this.#states = isOurs(model) ? withoutStaleProgress(shownBy(codeCells(model), states)) : states;
     this.#write(this.#states);
     model.dirty = dirty;
   }
 
   // The manager saves every widget that this kernel has made, and none of an earlier kernel. The
-  // file should have those that an output shows.
+  // file should have those that an output shows. Someone else's keeps all that Jupyter would.
   #merge(newer) {
     const states = { ...this.#states };
     for (const [id, saved] of Object.entries(newer)) {
-      const isOurs = this.#manager && saved.state._anywidget_id?.startsWith("dsviz.");
-      states[id] = isOurs ? { ...saved, state: { ...saved.state, [TRACKED]: true } } : saved;
+      const isOurWidget = this.#manager && saved.state._anywidget_id?.startsWith("dsviz.");
+      states[id] = isOurWidget ? { ...saved, state: { ...saved.state, [TRACKED]: true } } : saved;
     }
-    this.#states = shownBy(codeCells(this.#context.model), states);
+    const { model } = this.#context;
+    const all = Object.keys(newer).length ? newer : states;
+    this.#states = { ...(isOurs(model) ? {} : all), ...shownBy(codeCells(model), states) };
     return this.#states;
   }
 

@@ -19,7 +19,7 @@ export const stopFollowing = (notebook) => following.get(notebook)?.abort();
 export const hasOutput = ({ model }) => model.outputs?.length > 0 && !hasFailed(model);
 
 /** Whether a cell takes up room. Jupyter may leave out a distant cell, or flatten it if it is selected. */
-export const isInPage = (cell) => !cell.placeholder && cell.node.clientHeight > 0;
+export const isInPage = (cell) => !cell.isPlaceholder() && cell.node.clientHeight > 0;
 
 /** How far to scroll so that a box is in view, or its top if it does not fit. */
 function distanceTo(notebook, { top, bottom }) {

@@ -21,7 +21,7 @@ from dsviz.grading._in_kernel.program import without_markers
 from dsviz.grading._in_kernel.shared_state import SharedState
 from dsviz.grading._in_kernel.step_classes import Cells, defining_cells, relink, with_lab_names
 from dsviz.grading._lab_data import designs
-from dsviz.grading._lab_data.recording import guide_of
+from dsviz.grading._lab_data.recording import guide_of, labels_of
 from dsviz.grading._notebook.check_records import output_metadata
 from dsviz.grading._questions.finder import Answer
 from dsviz.grading._questions.rules import titles
@@ -94,7 +94,10 @@ def code_in(lab: Lab, cells: Cells | None, classes: dict[str, type[Node]]) -> di
 
 
 def player_of(
-    case: Case, properties: Sequence[Property], failure: tuple[Trace, Verdict] | None = None
+    lab: Lab,
+    case: Case,
+    properties: Sequence[Property],
+    failure: tuple[Trace, Verdict] | None = None,
 ) -> Player:
     """Return a player of one run. After a `failure`, it shows only the property that failed."""
     at, stops, name = None, [], case.name
@@ -110,7 +113,7 @@ def player_of(
                 (),
                 [Stop(at, "Exception", f"{node} raises an exception and stops.")],
             )
-    scenario = replace(case.scenario, checks=tuple(properties))
+    scenario = replace(case.scenario, checks=tuple(properties), _labels=labels_of(lab))
     kind = _FailurePlayer if failure else Player
     player = kind(scenario, seed=case.seed, title=f"Your code: {name}", at=at, stops=stops)
     player._has_still = False
@@ -131,7 +134,7 @@ def counterexample_player(lab: Lab, mark: Mark) -> Player | None:
     def renaming(check: Property) -> Property:
         return wraps(check, updated=())(lambda run: named(check(run)))
 
-    return player_of(case, [*map(renaming, case.scenario.checks)], (trace, named(verdict)))
+    return player_of(lab, case, [*map(renaming, case.scenario.checks)], (trace, named(verdict)))
 
 
 def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cells | None) -> Any:
@@ -226,7 +229,7 @@ def _player(
     if not classes or not all(mark.holds for mark in marks):
         return None
     check = practice._chosen(lab, step)[0]
-    return player_of(next(lab.cases(check, classes, hidden=False)), check.properties)
+    return player_of(lab, next(lab.cases(check, classes, hidden=False)), check.properties)
 
 
 def diagnosis(lab: Lab, code: dict[str, str], failure: Failure) -> Callable[[], Diagnosis] | None:

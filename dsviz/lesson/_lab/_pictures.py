@@ -13,7 +13,7 @@ from dsviz.grading import practice
 from dsviz.grading._in_kernel.program import program
 from dsviz.grading._in_kernel.step_classes import Cells
 from dsviz.grading._lab_data import deployment
-from dsviz.grading._lab_data.recording import costs, guide_of, recorded
+from dsviz.grading._lab_data.recording import costs, guide_of, labels_of, recorded
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.lab import Case, Property, lab_named
 from dsviz.grading.run import bounded, judged
@@ -65,8 +65,8 @@ class LabPictures:
             return _notice(ENDLESS)
         if verdict.ok:
             survived = replace(case, name=f"{case.name}, which it already survives")
-            return player_of(survived, check.properties)
-        return player_of(case, check.properties, (trace, verdict))
+            return player_of(self._lab, survived, check.properties)
+        return player_of(self._lab, case, check.properties, (trace, verdict))
 
     def search(self, *classes: type[Node], seed: int = 1, thorough: bool = False) -> Any:
         """Search for a run in which the finished classes break a rule, and return its player."""
@@ -116,7 +116,7 @@ class LabPictures:
             if not bounded(case.scenario, seed)[1]:
                 raise DsvizError(ENDLESS)
             checks = tuple(_with_seed(one, case.seed) for one in case.scenario.checks)
-            return replace(case.scenario, checks=checks)
+            return replace(case.scenario, checks=checks, _labels=labels_of(self._lab))
 
         def numbers(situation: str) -> list[tuple[str, str]]:
             found = self._costs_in(runs[situation])

@@ -12,6 +12,7 @@ from typing import Any
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_data import deployment, locations
+from dsviz.grading._lab_data.recording import labels_of
 from dsviz.grading.lab import Case, Lab
 from dsviz.grading.run import bounded
 from dsviz.lesson._lab import _frontend
@@ -74,7 +75,7 @@ def show_recording(lab: Lab) -> Player:
     """Display a note about the recorded run, and return its player."""
     run = recorded(lab, "run")
     trace = Trace.from_jsonl(run["trace"])
-    trace.views = run["views"]
+    trace.views, trace._labels = run["views"], labels_of(lab)
     verdicts = [Verdict(title, "ok", sentence) for title, sentence in run["passed"]]
     title = "This is a recording of the reference solution, not your code."
     outcome = Outcome("unfinished", title, (NO_PROCESSES, *run["about"]))

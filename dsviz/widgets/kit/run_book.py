@@ -65,9 +65,7 @@ class RunBook(Kit):
 
     def state(self) -> dict[str, Any]:
         written, earlier = self.written, self._saved()[0]
-        said = (
-            "Saved. The result is below." if any(written) and not self.happened else ""
-        )
+        said = "Saved. The result is below." if any(written) and not self.happened else ""
         return {
             "incident": self.incident,
             "asks": ASKS,

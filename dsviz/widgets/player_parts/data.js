@@ -16,18 +16,21 @@ export function sectionsAt(run, t, places, violations = [], highlight = undefine
     const [{ track: { kind, title }, frame }] = members;
     const section = kind === "log"
       ? logSection(members, groups.get(`position ${title}`) ?? [], t, [...offending, ...(highlight?.cells ?? [])], highlight?.texts ?? [], places)
-      : { ...frame, rows: members.flatMap(({ track, frame: { rows } }) => rows.map((row) => ({ ...row, node: track.node }))) };
+      : { ...frame, rows: members.flatMap(({ track, frame: { rows } }) => rows.map((row) => ({ ...row, ...sourceOf(track, t) }))) };
+    for (const row of section.rows) if (kind === "queue" && row.outage === "erased" && row.cells.length) row.note = ""; // nothing is waiting any more
     const rows = section.rows.map((row) => ({ ...row, bad: cellsNamed(row, offending) }));
     // A record that no view ever showed is listed under the first one.
     const ghosts = lost.filter((ghost) => (ghost.kind ? ghost.kind === kind && ghost.title === title : !number));
-    return { ...section, kind, title, rows, lost: ghosts.map(({ text }) => text) };
+    const source = section.figure && sourceOf(members[0].track, t); // a figure has no row that could say so
+    return { ...section, ...source, kind, title, rows, lost: ghosts.map(({ text }) => text) };
   });
 }
 
 /** Of long logs, the entries that matter most: the `named` ones, those with these `texts`, those at markers, and the newest. */
 function logSection(members, positions, t, named, texts, most) {
   const [{ frame: { first, legend } }] = members;
-  const markers = members.map((own) => [own, ...positions].filter(({ track }) => track.row === own.track.row).flatMap(({ frame }) => frame.markers));
+  const markers = members.map((own) => [own, ...positions].filter(({ track }) => track.row === own.track.row)
+    .flatMap(({ track, frame }) => frame.markers.map((marker) => [...marker, track === own.track ? "" : sourceOf(track, t).outage])));
   const longest = Math.max(...members.map(({ frame }) => frame.length));
   const wanted = [
     ...members.flatMap(({ track, frame }) => [...named.filter(([row]) => row === track.row).map(([, key]) => key), ...texts]
@@ -41,16 +44,23 @@ function logSection(members, positions, t, named, texts, most) {
   const below = (count) => shown.filter((p) => p < count);
   const rows = members.map(({ track, frame }, i) => ({
     label: track.row,
-    node: track.node,
+    ...sourceOf(track, t),
     cells: below(frame.length).map((p) => cellAt(track.cells[p], t)),
     numbers: below(frame.length).map((p) => p + first),
     solid: below(frame.solid).length,
-    markers: markers[i].map(([name, count]) => [`${name}${/\d$/.test(name) ? " at" : ""} ${COARSE.format(count)}`, below(count).length]),
+    markers: markers[i].map(([name, count, outage]) => [labeled(`${name}${/\d$/.test(name) ? " at" : ""} ${COARSE.format(count)}`, outage), below(count).length]),
     note: frame.length ? "" : "empty",
   }));
   const columns = shown.map((p, i) => `${p === (shown[i - 1] ?? -1) + 1 ? "" : "… "}${COARSE.format(p + first)}`);
   return { rows, columns, legend };
 }
+
+/** A view's node, and why the view is out of date, if it is. dsviz/draw/_outages.py decides that. */
+function sourceOf({ node, outages = [] }, t) {
+  return { node, outage: outages.find(([from, to]) => from <= t && t < (to ?? Infinity))?.[2] ?? "" };
+}
+
+export const labeled = (text, outage) => (outage ? `${text} (${outage})` : text);
 
 function cellAt(history, t) {
   return history.findLast(([since]) => since <= t)[1];

@@ -1,7 +1,7 @@
 // ---- The data panel: what the nodes hold now, beside the cluster ----------------------------------
 
 import { ruler, textWidth } from "./canvas.js";
-import { cellsNamed, sectionsAt } from "./data.js";
+import { cellsNamed, labeled, sectionsAt } from "./data.js";
 import { violationsAt } from "./failure.js";
 import { drawFigure, keysIn } from "./figure.js";
 import { FONT, after, clamp, fillWith, h } from "./helpers.js";
@@ -12,7 +12,6 @@ import { boundsOf } from "./zoom.js";
 
 const LABEL_PX = 90; // about what a row's label and the padding take
 const HEIGHTS = { padding: 20, section: 32, columns: 19, row: 31, marker: 16 }; // px, as in the style sheet
-const OUTLIVES_PROCESS = ["disk", "page cache"]; // as in draw/_emphasis.py
 const WRAPPING = ["queue", "ownership", "levels"]; // views whose cells need not line up in columns
 const GROUP_COLOURS = ["blue", "purple", "teal", "green", "amber"]; // KIND_COLOURS in theme.py
 
@@ -86,7 +85,7 @@ export class DataPanel {
     this.key = key;
     const sections = pointedAt(sectionsAt(run, t, places, violations, guide.highlight), guide.highlight);
     const boxes = fillWith(this.box, sections.map(({ kind, title }) => [`${kind} ${title}`, () => h("div", { class: `ds-section ds-${kind}-view`, role: "table", "aria-label": title })]));
-    sections.forEach((section, i) => this.fill(boxes[i], section, t));
+    sections.forEach((section, i) => this.fill(boxes[i], section));
     this.fold();
     if (!this.player.playing) this.scrollToSubject();
   }
@@ -111,23 +110,23 @@ export class DataPanel {
     else if (own.top < panel.top || own.bottom > panel.bottom - 8) this.box.scrollTop += own.top - panel.top - panel.height / 2;
   }
 
-  fill(box, { kind, title, legend, columns = [], figure, drawn, rows, lost }, t) {
+  fill(box, { kind, title, legend, columns = [], figure, drawn, rows, lost, outage }) {
     const { run, guide } = this.player;
     const keys = figure ? keysIn(figure, guide.highlight) : [];
     box.classList.toggle("ds-aside", !figure && !lost.length && rows.every(({ dimmed }) => dimmed));
     box.classList.toggle("ds-meant", Boolean(figure) && (keys.length > 0 || !figure.shapes.some(({ key }) => key)));
+    box.classList.toggle("ds-erased-figure", outage === "erased");
     box.style.setProperty("--ds-places", Math.max(columns.length, ...rows.map((row) => row.cells.length), 1));
-    const heading = () => h("div", { class: "ds-data-title", role: "row" }, h("div", { role: "cell" }, h("b", {}, title), legend ? h("span", {}, legend) : null));
+    const heading = () => h("div", { class: "ds-data-title", role: "row" }, h("div", { role: "cell" }, h("b", {}, labeled(title, outage)), legend ? h("span", {}, legend) : null));
     const header = () => h("div", { class: "ds-data-row", role: "row" }, h("span", { role: "cell" }), ...columns.map((name) => h("span", { class: "ds-column", role: "columnheader" }, name)));
     const lines = (drawn ? [] : rows).map((row, i) => {
       const isOwn = row.label === row.node || !run.names.includes(row.label); // a row can be named after a client
-      const outage = isOwn ? run.outage(run.names.indexOf(row.node), t) : "";
-      const down = outage === "down" && OUTLIVES_PROCESS.includes(row.label) ? "" : outage;
+      const down = row.outage === "down" && !isOwn ? "" : row.outage;
       const repeated = rows[i - 1]?.label === row.label;
       return [`${i} ${down} ${repeated} ${JSON.stringify(row)}`, () => dataRow(inRow(run, row), down, repeated, WRAPPING.includes(kind))];
     });
     fillWith(box, [
-      [`title ${legend}`, heading],
+      [`title ${legend} ${outage}`, heading],
       ...(figure ? [[`figure ${keys} ${JSON.stringify(figure)}`, () => h("div", { class: "ds-drawing", role: "row" }, drawFigure(run, figure, keys))]] : []),
       ...(columns.length ? [[`columns ${columns}`, header]] : []),
       ...lines,
@@ -178,8 +177,8 @@ function dataRow({ label, cells, solid = Infinity, markers = [], note, warning, 
   const name = down ? [label, " ", h("span", { class: down === "down" ? "ds-state" : "ds-state ds-long" }, `(${down})`)] : [label];
   const remark = note ? h("span", { class: `ds-note${warning ? " ds-warning" : ""}`, role: "cell", style: `grid-column: ${cells.length + 2} / -1` }, note) : null;
   const parts = [...cells.map(entry), remark];
-  return h("div", { class: `ds-data-row${down ? " ds-down" : ""}${dimmed ? " ds-dimmed" : ""}`, role: "row" },
-    h("b", { role: "rowheader" }, ...(repeated ? [unseen(down ? `${label} (${down})` : label)] : name)),
+  return h("div", { class: `ds-data-row${down ? " ds-down" : ""}${down === "erased" ? " ds-erased" : ""}${dimmed ? " ds-dimmed" : ""}`, role: "row" },
+    h("b", { role: "rowheader" }, ...(repeated ? [unseen(labeled(label, down))] : name)),
     ...(wraps ? [h("span", { class: "ds-cells" }, ...parts)] : parts),
     ...markers.map(marker),
   );

@@ -236,16 +236,6 @@ export class Run {
     return this.faults.some(({ what, at, nodes }) => what === "PowerLoss" && Math.abs(at - t) < 1e-3 && nodes.includes(this.names[node]));
   }
 
-  /** Why a node's data may be out of date at t, if it may be. Its views stop changing when it goes down. */
-  outage(node, t) {
-    const { down, syncing } = this.node(node, t);
-    // A restarted node's views do not change until its first handler has finished syncing.
-    if (!down) return syncing && this.node(node, syncing.from - 1e-3).down ? "before restart" : "";
-    const lostWrites = this.lostPower(node, down.from) && this.node(node, down.from - 1e-3).unsynced > 0;
-    const isRedrawn = (track) => track.node === this.names[node] && track.t[after(track.t, t) - 1] >= down.from;
-    return lostWrites && !this.views.some(isRedrawn) ? "before power loss" : "down";
-  }
-
   wallsAt(t) {
     return this.walls.filter((wall) => wall.from <= t && t < (wall.to ?? Infinity));
   }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from dsviz.web._namespace import follow
+from dsviz._cells.namespace import follow
 
 
 def needs(cells: Sequence[str]) -> list[list[int]]:

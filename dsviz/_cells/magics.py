@@ -12,7 +12,7 @@ import keyword
 import re
 from typing import Any
 
-from dsviz.grading.syntax import NOT_PYTHON, tree
+from dsviz._cells.syntax import NOT_PYTHON, tree
 
 #: Run their cell in the notebook's own namespace; what others are given defines nothing there.
 RUN_THEIR_CELL = {"capture", "prun", "time"}

@@ -6,7 +6,7 @@ import ast
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from dsviz.grading._notebook.statements import Statement, _changed
+from dsviz._cells.statements import Statement, _changed
 
 _SETTERS = ("setattr", "delattr")
 

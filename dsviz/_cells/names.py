@@ -14,10 +14,10 @@ class _Names(ast.NodeVisitor):
         self.needed: set[str] = set()
 
     def visit_Name(self, node: ast.Name) -> None:
+        if not isinstance(node.ctx, ast.Store) and node.id not in self.made:  # `del` needs it too
+            self.needed.add(node.id)
         if not isinstance(node.ctx, ast.Load):
             self.made.add(node.id)
-        elif node.id not in self.made:
-            self.needed.add(node.id)
 
     def visit_Assign(self, node: ast.Assign) -> None:
         self._in_order(node.value, *node.targets)

@@ -4,20 +4,22 @@ from __future__ import annotations
 
 import ast
 import builtins
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
 from functools import lru_cache
 from itertools import islice
 from typing import NamedTuple
 
-from dsviz.grading._notebook.side_effects import _evaluated, with_side_effects
-from dsviz.grading._notebook.statements import Statement, statements
-from dsviz.web._names import _Names
+from dsviz._cells.names import _Names
+from dsviz._cells.origins import origins_in
+from dsviz._cells.side_effects import _evaluated, with_side_effects
+from dsviz._cells.statements import Statement, statements
 
 EVERYTHING = "*"  # stands for the unknown names of `from … import *`
 
 _CONTAINERS = (list, dict, set)
+_DISPLAYS = (ast.List, ast.Dict, ast.Set)
 #: Methods that leave their object alone. `run` is a scenario's.
 _READERS = {*dir(str), *dir(tuple), *dir(frozenset), "get", "items", "keys", "values", "run"}
 _MUTATORS = {name for kind in _CONTAINERS for name in dir(kind)} - _READERS
@@ -49,6 +51,7 @@ class Value:
     makers: tuple[int, ...] = ()
     signature: int = 0
     parts: set[Value] = field(default_factory=set)  # the objects that it may refer to
+    origins: set[Value] = field(default_factory=set)  # those that it was taken from
     looks_up: set[str] = field(default_factory=set)  # the names that its functions read when called
 
 
@@ -87,7 +90,9 @@ class Namespace(dict[str, Value]):
         # What a server has answered does not change with it.
         parts = {value for value in self._values(uses - deferred) if value.kind is not Kind.SERVER}
         changed = {value for value in inputs if value.kind is Kind.SERVER}
-        changed |= {self[name] for name in self._changed_by(one) if name in self}
+        origins = origins_in(one.node)
+        changed |= self._with_origins(self._changed_by(one), origins)
+        taken_from = {name: self._with_origins(origins.get(name, ()), origins) for name in binds}
         kind = self._kind_of(one.node)
         for name in binds:
             if name in self and (name not in _always_made([one.node]) or name == EVERYTHING):
@@ -98,11 +103,22 @@ class Namespace(dict[str, Value]):
             else:
                 self[name] = Value(name, kind)
                 changed.add(self[name])
+            self[name].origins |= taken_from[name]
         for value in changed:
             value.makers += (cell,)
             value.signature = hash((value.name, value.signature, signature))
             value.parts |= parts
             value.looks_up |= deferred
+
+    def _with_origins(self, names: Iterable[str], origins: Mapping[str, set[str]]) -> set[Value]:
+        """Return these names' values, and all that those came from, in this statement or before."""
+        found, waiting = set[str](), [*names]
+        while waiting:
+            if (name := waiting.pop()) not in found:
+                found.add(name)
+                waiting += origins.get(name, ())
+        values = {self[name] for name in found if name in self}
+        return values.union(*(value.origins for value in values))
 
     def _alias_in(self, node: ast.stmt) -> Value | None:
         match node:
@@ -144,9 +160,12 @@ class Namespace(dict[str, Value]):
         for node in nodes:
             if isinstance(node, ast.Attribute | ast.Subscript) and type(node.ctx) is not ast.Load:
                 changed.add(_root(node))
+            elif isinstance(node, ast.AugAssign) and isinstance(node.value, _DISPLAYS):
+                changed.add(_root(node.target))  # in place, unlike a number
         for call in calls:
             root = _root(call.func)
-            if self._changes_its_object(call.func):
+            is_local = root in origins_in(one.node) and getattr(call.func, "attr", "") in _MUTATORS
+            if is_local or self._changes_its_object(call.func):
                 changed.add(root)
             is_foreign = self._kind(root) is Kind.LIBRARY or root == "random"
             if (is_foreign and call in dropped) or root == "next":

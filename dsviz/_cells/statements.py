@@ -7,7 +7,7 @@ import symtable
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
-from dsviz.grading.syntax import NOT_PYTHON, tree
+from dsviz._cells.syntax import NOT_PYTHON, tree
 
 UNFINISHED = "NotImplementedError"  # what a part raises that is still to be written
 
