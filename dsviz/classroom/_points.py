@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 
 from dsviz.classroom._formats import BLACKBOARD_SUFFIX
@@ -18,6 +19,8 @@ _DECORATION = re.compile(
     re.IGNORECASE,
 )
 _NUMBER = r"(\d(?:[\d.,]|\s(?=\d{3}))*)"
+_SCIENTIFIC = re.compile(r"\d+([.,]\d+)?E[+-]?\d+", re.IGNORECASE)  # as spreadsheets write it
+_READ_ONLY = re.compile(r"[(（]\D+[)）]|read.only", re.IGNORECASE)  # Canvas translates "(read only)"
 _PERCENTAGE = re.compile(r"p[eo]u?rcent|pro[cz]ent|%", re.IGNORECASE)
 
 
@@ -43,7 +46,10 @@ def stated_maximum(roster: Roster, column: int, place: int) -> str | None:
 
 
 def as_number(text: str, thousands: bool = True) -> float | None:
-    """Read a number with a decimal point or comma, and perhaps with groups of three digits."""
+    """Read a number with a decimal point or comma, and groups of three digits or an exponent."""
+    if _SCIENTIFIC.fullmatch(text.strip()):
+        value = float(text.replace(",", "."))
+        return value if math.isfinite(value) else None
     groups = r"(?:[.,\s]\d{3})*" if thousands else ""
     number = re.fullmatch(rf"(\d+{groups})(?:[.,](\d+))?", text.strip())
     return float(re.sub(r"\D", "", number[1]) + "." + (number[2] or "0")) if number else None
@@ -63,7 +69,12 @@ def why_no_points(roster: Roster, column: int) -> str:
             "--roster and enter the grades from grades.csv by hand"
         )
     if roster.platform == CANVAS and maximum and as_number(maximum) is None:
-        return "is read-only. Choose the assignment's column with --column"
+        if _READ_ONLY.fullmatch(maximum):
+            return "is read-only. Choose the assignment's column with --column"
+        return (
+            f"has {maximum!r} under Points Possible, which cannot be read as a maximum. Write a "
+            "number such as 10 in that cell, or export the gradebook again"
+        )
     if roster.platform == BLACKBOARD:
         details = _blackboard_details(heading)
         # Out of 100, it does not matter whether a number is read as points or as a percentage.

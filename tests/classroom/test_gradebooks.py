@@ -185,6 +185,30 @@ def test_a_column_that_takes_no_points_is_refused(case, filled, tmp_path):
     assert not (tmp_path / "out.csv").exists()
 
 
+@pytest.mark.parametrize("maximum", ["2.0E+01", "2,00E+01", "2e1", "200E-1", "20.00"])
+def test_a_maximum_may_have_an_exponent(maximum, filled):
+    rows, _, _ = filled(canvas((f"{LAB} (7)", maximum, "")), CANVAS)
+    assert column(rows, f"{LAB} (7)") == ["4", "2", "0", ""]
+
+
+@pytest.mark.parametrize("maximum", ["(read only)", "(solo lectura)"])
+def test_a_column_that_canvas_computes_is_called_read_only(maximum, filled):
+    with pytest.raises(DsvizError, match="is read-only"):
+        filled(canvas((f"{LAB} (7)", maximum, "")), CANVAS)
+
+
+@pytest.mark.parametrize("maximum", ["ten", "10 pts", "-10", "(10)", "1.0E+", "1E+999", "#VALUE!"])
+def test_an_unreadable_maximum_is_quoted(maximum, filled, tmp_path):
+    with pytest.raises(DsvizError, match=re.escape(f"has {maximum!r} under Points Possible")):
+        filled(canvas((f"{LAB} (7)", maximum, "")), CANVAS)
+    assert not (tmp_path / "out.csv").exists()
+
+
+def test_a_worksheets_maximum_with_an_exponent_is_not_a_scale(filled):
+    rows, _, _ = filled(worksheet(maximum="2.0E+01"), MOODLE)
+    assert column(rows, "Grade") == ["4", "2", "0", ""]
+
+
 def test_a_worksheet_takes_grades_only_in_its_grade_column(filled):
     with pytest.raises(DsvizError, match="not where Moodle reads grades"):
         filled(worksheet(), MOODLE, "Maximum grade")
