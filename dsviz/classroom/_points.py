@@ -20,7 +20,9 @@ _DECORATION = re.compile(
 )
 _NUMBER = r"(\d(?:[\d.,]|\s(?=\d{3}))*)"
 _SCIENTIFIC = re.compile(r"\d+([.,]\d+)?E[+-]?\d+", re.IGNORECASE)  # as spreadsheets write it
-_READ_ONLY = re.compile(r"[(（]\D+[)）]|read.only", re.IGNORECASE)  # Canvas translates "(read only)"
+_READ_ONLY = re.compile(
+    r"[(（]\D+[)）]|read.only", re.IGNORECASE
+)  # Canvas translates "(read only)"
 _PERCENTAGE = re.compile(r"p[eo]u?rcent|pro[cz]ent|%", re.IGNORECASE)
 
 
