@@ -14,6 +14,7 @@ from pathlib import Path
 
 from dsviz import __version__
 from dsviz.commands._exam import add_exam
+from dsviz.commands._hangup import end_with_terminal
 from dsviz.commands._serve_options import add_serve
 from dsviz.errors import DsvizError
 from dsviz.texts import print_anywhere, restart_in_utf8_mode
@@ -48,6 +49,8 @@ def main(argv: Sequence[str] | None = None) -> int:
     words, for_jupyterlab = _split(words)
     args = parser.parse_args(words)
     args.for_jupyterlab = for_jupyterlab
+    if argv is None:  # otherwise, the process and its signals belong to the caller
+        end_with_terminal()
     if argv is None and args.command == "grade":  # students' names become file names, and back
         restart_in_utf8_mode()
     try:
