@@ -104,6 +104,7 @@ EXTENDED = (
     "tests/grading/test_labs.py::test_the_next_two_wrong_answers_fail_and_are_told_why",
     "tests/grading/test_labs.py::test_the_solution_gets_every_point",
     "tests/grading/sandbox/test_hostile.py",
+    "tests/grading/test_cited_rules.py",
     "tests/grading/test_deep_search.py",
     "tests/grading/test_error_lines.py",
     "tests/grading/test_feedback_text.py",

@@ -1,10 +1,14 @@
-"""The titles of a lab's rules. `make labs` copies them from its text, which a page cannot read."""
+"""Each rule's title, and the step that introduces it.
+
+`make labs` copies them from the lab's text, which a page cannot read.
+"""
 
 from __future__ import annotations
 
 import json
 import re
 from pathlib import Path
+from typing import Any
 
 from dsviz.grading._lab_data import locations
 from dsviz.grading.lab import Lab
@@ -16,17 +20,40 @@ def place(lab: Lab) -> Path:
 
 
 def extracted(notebook: Path) -> str:
-    """Return the text of that file: the bold beginning of each item under "The rules"."""
+    """Return the text of that file. A title is the bold beginning of an item under "The rules"."""
     cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
     text = "\n".join("".join(cell["source"]) for cell in cells if cell["cell_type"] == "markdown")
     section = text.partition("## The rules\n")[2].partition("\n## ")[0]
     items = re.findall(r"^(\d+)\. (?:\*\*(.+?)\*\*|(.+))", section, re.MULTILINE)
-    titles = {number: (bold or plain).rstrip(".,:") for number, bold, plain in items}
-    return json.dumps(titles, indent=1, ensure_ascii=False) + "\n"
+    rules = {
+        number: {"title": (bold or plain).rstrip(".,:"), "step": _first_step(cells, number)}
+        for number, bold, plain in items
+    }
+    return json.dumps(rules, indent=1, ensure_ascii=False) + "\n"
+
+
+def _first_step(cells: list[dict[str, Any]], rule: str) -> int:
+    """Return the number of the first step whose check comes after the text has stated a rule."""
+    step = 1
+    for cell in cells:
+        source = "".join(cell["source"])
+        if f"**Rule {rule}.**" in source or "## The rules\n" in source:
+            break
+        step += cell["id"].startswith("check-") and 'step="' in source
+    return step
+
+
+def _stored(lab: Lab) -> dict[int, dict[str, Any]]:
+    rules = json.loads(place(lab).read_text(encoding="utf-8"))
+    return {int(number): rule for number, rule in rules.items()}
+
+
+def _introduced_by(lab: Lab, step: int) -> set[int]:
+    """Return the rules that the text states before the check of the step with this number."""
+    return {number for number, rule in _stored(lab).items() if rule["step"] <= step}
 
 
 def titles(lab: Lab) -> dict[int, str]:
     """Return the rules that a question offers, which are all but the one about exceptions."""
-    stored = json.loads(place(lab).read_text(encoding="utf-8"))
     exceptions = lab.rules["no errors"].number if "no errors" in lab.rules else None
-    return {int(number): title for number, title in stored.items() if int(number) != exceptions}
+    return {number: rule["title"] for number, rule in _stored(lab).items() if number != exceptions}

@@ -9,7 +9,7 @@ from dsviz.content._steps import Step, is_problem
 from dsviz.grading._in_kernel.step_classes import Cells, has_methods, unwritten, with_syntax_error
 from dsviz.grading._lab_data.recording import guide_of
 from dsviz.grading._notebook.other_answers import OtherAnswer
-from dsviz.grading._questions.rules import titles
+from dsviz.grading._questions.rules import _introduced_by, titles
 from dsviz.grading.lab import Lab, Mark, passing
 from dsviz.widgets.kit._check_result import Outcome
 
@@ -57,7 +57,11 @@ def step_outcome(lab: Lab, step: Step, marks: Sequence[Mark]) -> Outcome:
         return Outcome("passed", f"{step.name}{total} passed.", (step.passed,))
     if failed.sentence.startswith(NOT_YET):
         return unfinished(step, failed.sentence.removeprefix(NOT_YET))
-    return _failure(lab, f"{step.name} has not passed yet.", failed)
+    outcome = _failure(lab, f"{step.name} has not passed yet.", failed)
+    # A step's runs also check rules that the text has not come to yet.
+    is_known = failed.report and failed.report.rule in _introduced_by(lab, step.number)
+    # A design problem has its rules in one list, in which the learner looks them up.
+    return outcome if is_known or is_problem(lab.slug) else outcome._replace(note="")
 
 
 def total_outcome(lab: Lab, marks: Sequence[Mark]) -> Outcome:
