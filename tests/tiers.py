@@ -110,6 +110,7 @@ EXTENDED = (
     "tests/grading/test_feedback_text.py",
     "tests/grading/test_kit.py",
     "tests/grading/test_labels.py",
+    "tests/grading/test_node_names.py",
     "tests/grading/test_our_own_bugs.py",
     "tests/grading/test_program.py",
     "tests/problems/test_mistakes.py",

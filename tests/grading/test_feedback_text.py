@@ -146,7 +146,8 @@ def test_a_message_is_the_origin_only_if_the_failure_needs_it(slug, name, origin
 
 def test_a_restart_with_an_empty_disk_is_an_origin():
     report = counted(Counter(), faults=(Crash("s", 20), Restart("s", 25))).report
-    assert report.origin == "s crashed at 20 ms, and restarted at 25 ms with an empty memory."
+    said = "Node s crashed at 20 ms, and restarted at 25 ms with an empty memory."
+    assert report.origin == said
 
 
 def test_a_duplicate_is_an_origin():

@@ -13,6 +13,7 @@ from dsviz.check.words import shown
 from dsviz.errors import listed
 from dsviz.grading._checking.adversary import INSTANT
 from dsviz.grading._diagnosis.outline import Method, Outline
+from dsviz.grading._feedback.names import ARTICLE
 from dsviz.grading._feedback.requests import on_behalf_of_unanswered, sources_of_result
 from dsviz.sim.faults import Delay, Duplicate, Fault
 from dsviz.sim.scenario import Scenario
@@ -25,8 +26,6 @@ MOST_EVENTS = 6
 CHAIN = 3  # of the student's handlers before each event that a verdict points at
 MOST_FIELDS = 5
 _WIDEST = 60  # characters of a field's value
-# Several labs have a node named "a". Before these nouns, that word is the article.
-_ARTICLE = re.compile(r"a (reader|visitor|read that)\b")
 
 
 def faults_in_words(trace: Trace) -> tuple[str, ...]:
@@ -51,7 +50,7 @@ def built_in_faults(scenario: Scenario, verdict: Verdict) -> tuple[str, ...]:
 def as_sentence(text: str, trace: Trace) -> str:
     """Return a text with a full stop, and a capital unless it begins with an id such as s1."""
     first = text.partition(" ")[0].rstrip(",")
-    is_word = first.isalpha() and (first not in trace.nodes or _ARTICLE.match(text))
+    is_word = first.isalpha() and (first not in trace.nodes or ARTICLE.match(text))
     return (text[:1].upper() + text[1:] if is_word else text).removesuffix(".") + "."
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
+from functools import partial
 
 from dsviz.content._steps import Step, is_problem
 from dsviz.errors import listed
@@ -19,6 +20,7 @@ from dsviz.grading._feedback.evidence import (
     faults_in_words,
 )
 from dsviz.grading._feedback.hint_fit import fits
+from dsviz.grading._feedback.names import with_subject_named
 from dsviz.grading._feedback.report import Report
 from dsviz.grading.kit.explain import cause_in_another_process
 from dsviz.grading.lab import Cause, Check, Classes, Failure, Lab, Mark
@@ -62,18 +64,20 @@ class Reporter:
         events = tuple(_in_the_labs_terms(lab, event) for event in events)
         step = step_of_run(lab, check)
         run = f"seed {case.seed} in a run of step {step.number}, {case.name}" if step else str(case)
+        named = partial(with_subject_named, lab, trace)
+        faults = (*built_in_faults(case.scenario, verdict), *faults_in_words(trace))
         report = Report(
             rule=rule.number if rule else None,
             title="a handler raised an exception"
             if verdict.check == "no errors"
             else verdict.title,
-            violation=as_sentence(violation, trace),
+            violation=named(as_sentence(violation, trace)),
             run=run,
-            faults=(*built_in_faults(case.scenario, verdict), *faults_in_words(trace)),
+            faults=tuple(map(named, faults)),
             events=() if verdict.check == budgets.NAME else events,  # no one event is to blame
             cause=cause,
             hint=hint,
-            origin=_in_the_labs_terms(lab, origin.sentence),
+            origin=named(_in_the_labs_terms(lab, origin.sentence)),
             _blamed=blamed,
         )
         timeless = verdict.at is not None and " ms" not in violation + cause

@@ -11,6 +11,7 @@ from random import Random
 from dsviz.check.verdict import Verdict
 from dsviz.grading._diagnosis.blame import with_classes
 from dsviz.grading._feedback.evidence import as_sentence, built_in_faults, faults_in_words
+from dsviz.grading._feedback.names import with_subject_named
 from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading._lab_data.recording import guide_of
 from dsviz.grading._questions import fault_kinds, rules
@@ -285,6 +286,8 @@ class Finder:
             return None
         kinds = kinds_of(case.scenario)
         faults = (*built_in_faults(case.scenario, verdict), *faults_in_words(trace))
+        faults = tuple(with_subject_named(self._lab, trace, one) for one in faults)
+        story = with_subject_named(self._lab, trace, story)
         return Answer(rule, kinds, story, faults, check, case, trace, verdict)
 
 

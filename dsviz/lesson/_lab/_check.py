@@ -14,6 +14,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.content._steps import Step, is_problem, progress_key
 from dsviz.errors import DsvizError
 from dsviz.grading import practice
+from dsviz.grading._feedback.names import with_subject_named
 from dsviz.grading._feedback.reporter import Reporter, _step_of
 from dsviz.grading._in_kernel.dry_run import _holds_in_the_grader
 from dsviz.grading._in_kernel.given_code import update_given_code
@@ -125,6 +126,7 @@ def counterexample_player(lab: Lab, mark: Mark) -> Player | None:
 
     def named(found: Verdict) -> Verdict:
         rule = lab.rule(found)
+        found = replace(found, sentence=with_subject_named(lab, trace, found.sentence))
         title = titles(lab).get(rule.number) if rule else None
         return replace(found, label=title.replace("`", "")) if title else found
 
