@@ -2,9 +2,11 @@
 
 import json
 
+import nbformat
 import pytest
 
 from dsviz import _covers, shipped
+from dsviz.authoring import stored
 from dsviz.web.pages import Lesson, cells_of
 
 FIX, PLAYER, QUESTION = "class Fixed: ...", "Player(run)", "predict('a/E2')"
@@ -79,3 +81,57 @@ def test_the_web_edition_follows_the_same_table():
     _, covers = json.loads(_covers.TABLE.read_bytes())[f"# {page.title}"]
     assert covers["e1-explain"]["results"] == ["e1-reveal", "e1-watch"]
     assert {cell["id"] for cell in page.cells if page._cover(cell)} == set(covers)
+
+
+START, USE, STOP = "pg = Postgres.open('a')", "print(pg.sql('a'))", "print(1)\npg.stop()"
+
+
+@pytest.mark.parametrize(
+    ("opening", "folded"),
+    [
+        ("## In production\n\nWhich one fails?", ["engine-use", "engine-stop"]),
+        ("## In production\n\nWe start a server.", []),
+        ("## In production\n\n<details>Which one fails?</details>", []),
+    ],
+)
+def test_a_question_folds_its_answer_and_the_cell_that_stops_its_server(opening, folded):
+    cells = [text(opening, "production"), code(START, "engine-start"), code(USE, "engine-use")]
+    cells += [text("Now we repair it."), code(STOP, "engine-stop")]
+    cells += [text("Another server."), code(START, "engine-again"), code(STOP, "engine-end")]
+    assert [cell.id for cell in stored.answers(nbformat.from_dict(cells))] == folded
+
+
+def test_a_server_that_a_button_starts_has_a_button_that_stops_it():
+    for path in shipped.notebooks():
+        is_running = False
+        for cell in cells_of(path):
+            if cell["cell_type"] == "code" and cell["id"].startswith("engine"):
+                is_running |= _covers.is_folded(cell)
+                if ".stop()" in "".join(cell["source"]):
+                    assert _covers.is_folded(cell) == is_running, (path.name, cell["id"])
+                    is_running = False
+        assert not is_running, path.name
+
+
+@pytest.mark.parametrize(
+    ("name", "id", "result"),
+    [
+        ("03-failover", "engine-result", "engine-back"),
+        ("11-consensus", "engine-result", "engine-heal"),
+        ("20-database-sharding", "engine-explain", "engine-slots"),
+        ("24-rate-limiting", "idea-refill", "idea-fixed"),
+        ("deep-dives/B-replicated-database/0-design-it", "backups", "engine-cancel"),
+    ],
+)
+def test_the_answer_to_a_question_in_the_text_is_covered(name, id, result):
+    found = _covers.covers(cells_of(shipped.ROOT / f"course/{name}.ipynb"))
+    assert found[id] == {"results": [result], "keep": 0}
+
+
+def test_showing_a_player_does_not_tell_what_the_readers_own_fault_will_do():
+    cells = {cell["id"]: cell for cell in cells_of(shipped.ROOT / "course/03-failover.ipynb")}
+    solution, _, rest = "".join(cells["e1-sync"]["source"]).partition("</details>")
+    assert solution.startswith("<details>")
+    assert "`x2` is lost" in solution
+    assert "x2" not in rest
+    assert "**asynchronous replication**" in rest

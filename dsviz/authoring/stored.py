@@ -37,22 +37,27 @@ def answers(cells: list[Any]) -> list[Any]:
     Those are what `reveal` shows, whatever else a part shows after its `predict` or the line of its
     `run_book`, and the cell behind a text that asks something.
     On a real engine the answer stands further on: the first cell only opens the engine.
+    A folded output has a button that starts its servers, so the cell that stops them is folded too.
     """
     asked, found, before, of_engine = set(), [], None, False
+    ends_in_question = needs_stop = False
     for cell in cells:
         last, before = before, cell
         if cell.cell_type != "code":
             of_engine = cell.get("id", "").startswith("engine") and "?" in _unfolded(cell)
+            ends_in_question = _unfolded(cell).rstrip().endswith("?")
             continue
         part = cell.get("id", "").partition("-")[0]
         if re.search(r"(?<![\w.])(predict\(|run_book\([^,)]+\))", cell.source):
             asked.add(part)
             continue
         behind_a_question = (last is not None and _asks(last)) or (
-            of_engine and ".open(" not in cell.source
+            (of_engine or ends_in_question) and ".open(" not in cell.source
         )
-        if part in asked or reveals(cell) or behind_a_question:
+        stops = ".stop()" in cell.source
+        if part in asked or reveals(cell) or behind_a_question or (needs_stop and stops):
             found.append(cell)
+            needs_stop = (needs_stop or part == "engine") and not stops
     return found
 
 
