@@ -93,6 +93,21 @@ def _source(cell: Cell) -> str:
     return "".join(cell["source"])
 
 
+def _with_endings(cells: Sequence[Cell]) -> dict[str, Mapping[str, object]]:
+    """Return the covers, each with the `ending` of its text that stays open, if there is one.
+
+    A learner's copy may have other paragraphs, so `keep` applies only to a text that ends this way.
+    """
+    sources = {cell["id"]: _source(cell) for cell in cells}
+    found: dict[str, Mapping[str, object]] = {}
+    for name, cover in covers(cells).items():
+        found[name] = cover
+        if cover["keep"]:
+            last_covered = list(_BLOCK.finditer(sources[name]))[-cover["keep"] - 1]
+            found[name] = {**cover, "ending": sources[name][last_covered.end() :]}
+    return found
+
+
 def table(notebooks: Iterable[Path]) -> str:
     """Return the content of `TABLE`. It names a notebook by its title, which survives renaming."""
     lines = []
@@ -100,5 +115,5 @@ def table(notebooks: Iterable[Path]) -> str:
         cells = json.loads(path.read_bytes())["cells"]
         if folded := [cell["id"] for cell in cells if is_folded(cell)]:
             title = _source(cells[0]).partition("\n")[0]
-            lines.append(f"{json.dumps(title)}: {json.dumps([folded, covers(cells)])}")
+            lines.append(f"{json.dumps(title)}: {json.dumps([folded, _with_endings(cells)])}")
     return "{\n" + ",\n".join(lines) + "\n}\n"

@@ -135,3 +135,12 @@ def test_showing_a_player_does_not_tell_what_the_readers_own_fault_will_do():
     assert "`x2` is lost" in solution
     assert "x2" not in rest
     assert "**asynchronous replication**" in rest
+
+
+def test_the_table_has_the_text_that_stays_open(tmp_path):
+    cells = [text("# Title", "title"), OUTCOME, text("It failed.\n\nThe fix:", "kept")]
+    cells += [code(FIX, folded=True), text("It works.", "whole")]
+    (path := tmp_path / "lesson.ipynb").write_text(json.dumps({"cells": cells}), encoding="utf-8")
+    _, covers = json.loads(_covers.table([path]))["# Title"]
+    assert covers["kept"] == {"results": ["outcome"], "keep": 1, "ending": "\n\nThe fix:"}
+    assert "ending" not in covers["whole"]

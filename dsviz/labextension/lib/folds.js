@@ -46,7 +46,7 @@ export class Folds {
 
   isCovered(cell) {
     const results = this.#covers.get(cell.model.id)?.results ?? [];
-    const isWaiting = (other) => results.includes(other.model.id) && !isOpened(other);
+    const isWaiting = (other) => results.includes(other.model.id) && other.model.type === "code" && !isOpened(other);
     return !isOpened(cell) && this.#panel.content.widgets.some(isWaiting);
   }
 
@@ -96,7 +96,9 @@ export class Folds {
     if (!this.isCovered(cell)) return uncover(text);
     // The editor shows all of the text, and a search opens that too for some matches.
     if ((!cell.placeholder && !cell.rendered) || text.querySelector(".ds-covered .jp-current-match")) return this.open(cell);
-    return cover(text, this.#covers.get(cell.model.id).keep, () => {
+    // In an edited or older text, the last paragraphs may be the ones that tell the outcome.
+    const { keep, ending } = this.#covers.get(cell.model.id);
+    return cover(text, keep && sourceOf(cell.model).endsWith(ending) ? keep : 0, () => {
       cell.node.focus({ preventScroll: true }); // the button goes away
       this.open(cell);
     });
