@@ -1,11 +1,12 @@
 """Which text waits for a folded result, and the table that tells JupyterLab."""
 
 import json
+import re
 
 import nbformat
 import pytest
 
-from dsviz import _covers, shipped
+from dsviz import _covers, lesson, shipped
 from dsviz.authoring import stored
 from dsviz.web.pages import Lesson, cells_of
 
@@ -144,3 +145,17 @@ def test_the_table_has_the_text_that_stays_open(tmp_path):
     _, covers = json.loads(_covers.table([path]))["# Title"]
     assert covers["kept"] == {"results": ["outcome"], "keep": 1, "ending": "\n\nThe fix:"}
     assert "ending" not in covers["whole"]
+
+
+@pytest.mark.parametrize(
+    ("question", "guess", "observed"),
+    [({}, 5, 7), ({}, 5, "many"), ({"choices": ["yes", "no"]}, "yes", "no")],
+)
+def test_the_extension_recognizes_the_words_of_an_answered_prediction(question, guess, observed):
+    script = _covers.TABLE.with_name("folds.js").read_text(encoding="utf-8")
+    answered = re.compile(re.search(r"const ANSWERED = /(.*)/;", script)[1])
+    assert answered.search("You predicted 5.")  # as earlier releases have saved it
+    form = lesson.predict("x/E1", "What happens?", **question)
+    assert not answered.search(repr(lesson.reveal("x/E1", observed)))
+    form.commit(guess)
+    assert answered.search(repr(lesson.reveal("x/E1", observed)))

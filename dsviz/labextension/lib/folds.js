@@ -8,6 +8,8 @@ import { WIDGET_VIEW } from "./internals.js";
 const TABLE = new Map(Object.entries(await fetch(new URL("covers.json", import.meta.url)).then((reply) => reply.json()).catch(() => ({}))));
 const OPENED = "dsviz_opened";
 const FOLDS_ITSELF = /\b(reveal|run_book)\(/; // until its question is answered
+// Outcome.said in widgets/kit/prediction.py writes this. Saved notebooks have no other sign of an answer.
+const ANSWERED = /^You predicted/;
 
 const titleOf = (cell) => sourceOf(cell).split("\n", 1)[0];
 const isOpened = (cell) => Boolean(cell.model.getMetadata(OPENED));
@@ -16,7 +18,7 @@ function showsResult(cell) {
   const outputs = outputsOf(cell.model);
   if (cell.outputHidden || !outputs.length || hasFailed(cell.model) || cell.model.executionState === "running") return false;
   if (!FOLDS_ITSELF.test(sourceOf(cell.model)) || !outputs.some(({ data }) => data[WIDGET_VIEW])) return true;
-  return Boolean(cell.node.querySelector(".ds-kit:not([data-folded])")) || outputs.some(({ data }) => /^You predicted/.test(data["text/plain"]));
+  return Boolean(cell.node.querySelector(".ds-kit:not([data-folded])")) || outputs.some(({ data }) => ANSWERED.test(data["text/plain"]));
 }
 
 export class Folds {
@@ -95,7 +97,7 @@ export class Folds {
     const text = cell.renderer.node;
     if (!this.isCovered(cell)) return uncover(text);
     // The editor shows all of the text, and a search opens that too for some matches.
-    if ((!cell.placeholder && !cell.rendered) || text.querySelector(".ds-covered .jp-current-match")) return this.open(cell);
+    if ((!cell.isPlaceholder() && !cell.rendered) || text.querySelector(".ds-covered .jp-current-match")) return this.open(cell);
     // In an edited or older text, the last paragraphs may be the ones that tell the outcome.
     const { keep, ending } = this.#covers.get(cell.model.id);
     return cover(text, keep && sourceOf(cell.model).endsWith(ending) ? keep : 0, () => {
