@@ -151,7 +151,10 @@ def test_the_table_has_the_text_that_stays_open(tmp_path):
     ("question", "guess", "observed"),
     [({}, 5, 7), ({}, 5, "many"), ({"choices": ["yes", "no"]}, "yes", "no")],
 )
-def test_the_extension_recognizes_the_words_of_an_answered_prediction(question, guess, observed):
+def test_the_extension_recognizes_the_words_of_an_answered_prediction(
+    question, guess, observed, tmp_path, monkeypatch
+):
+    monkeypatch.setenv("DSVIZ_HOME", str(tmp_path))
     script = _covers.TABLE.with_name("folds.js").read_text(encoding="utf-8")
     answered = re.compile(re.search(r"const ANSWERED = /(.*)/;", script)[1])
     assert answered.search("You predicted 5.")  # as earlier releases have saved it
