@@ -42,3 +42,36 @@ def test_a_text_waits_only_for_a_result_that_its_copy_can_show(tab, result):
     if result == "folded":
         learner.use("engine-back", "Show the result")
     expect(learner.cell("engine-result").locator("p")).to_be_visible()
+
+
+def spoken(page):
+    """Return all that the browser gives to a screen reader."""
+    nodes = page.context.new_cdp_session(page).send("Accessibility.getFullAXTree")["nodes"]
+    return str([(node.get("name"), node.get("value")) for node in nodes if not node["ignored"]])
+
+
+@pytest.mark.parametrize("gesture", ["click", "keys", "search"])
+def test_covered_code_is_not_read_out_until_it_is_opened(tab, gesture):
+    notebook, _ = excerpt("03-failover", "e1-reveal", "e1-watch")
+    learner = Learner(tab(notebook))
+    place, word = learner.cell("e1-watch"), "SPLIT_BRAIN"
+    line = place.locator(".cm-line", has_text=word)
+    learner.wheel_to(place)
+    expect(line).to_be_attached()
+    assert not line.is_visible()
+    assert word not in spoken(learner.page)
+    if gesture == "click":
+        learner.click(place.locator(".cm-editor"))
+    elif gesture == "keys":
+        learner.select("e1-watch")
+        learner.press("Enter")
+    else:
+        learner.press("Control+f")
+        learner.page.keyboard.insert_text(word)
+        learner.look()
+        learner.press("Enter")
+    expect(line).to_be_visible()
+    assert word in spoken(learner.page)
+    if gesture != "search":
+        learner.press("End", "#")
+        assert "#" in learner.tab.js("return cell.model.sharedModel.getSource()", "e1-watch")
