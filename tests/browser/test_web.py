@@ -666,6 +666,22 @@ def test_a_printed_lesson_has_results_explanations_and_stills(read):
     assert not page.locator("#cell-worked-run").is_visible()  # retired
 
 
+def test_covered_code_is_printed_but_collapsed_code_is_not(read):
+    page = read("03-failover")
+    without_python(page)
+    page.reload()
+    page.locator("#cell-e1-explain .ds-cover").wait_for()
+    covered, collapsed = (page.locator(f"#cell-{id} .code") for id in ("e1-watch", "e1-reveal"))
+    assert not covered.is_visible()
+    page.emulate_media(media="print")
+    page.evaluate("dispatchEvent(new Event('beforeprint'))")
+    assert covered.is_visible()
+    assert not collapsed.is_visible()
+    page.evaluate("dispatchEvent(new Event('afterprint'))")
+    page.emulate_media(media="screen")
+    assert not covered.is_visible()
+
+
 def test_a_chart_fits_a_phone_until_a_tap_restores_its_size(read):
     page = read("03-failover")
     page.set_viewport_size({"width": 390, "height": 844})

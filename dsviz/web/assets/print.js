@@ -5,7 +5,8 @@ let opened = [];
 
 addEventListener("beforeprint", () => {
   // The code that a lesson folds stays folded, but the code that teaches is printed from a phone too.
-  opened = [...document.querySelectorAll(".bd-article :is(.text, .outputs) details:not([open]), .teaching > details:not([open])")];
+  // So is a player's code that covers.js has closed, because its result is printed.
+  opened = [...document.querySelectorAll(".bd-article :is(.text, .outputs) details:not([open]), .cell:is(.teaching, [data-results]) > details:not([open])")];
   for (const fold of opened) fold.open = true;
 });
 
