@@ -122,9 +122,9 @@ def drafts_of_checks(notebook: dict[str, Any], checks: Sequence[str]) -> dict[st
 
 def stop_servers(notebook: dict[str, Any], ids: Container[str], names: Mapping[str, Any]) -> None:
     """Stop the servers that these cells start again. They would keep running, without a name."""
-    for server in map(names.get, servers_started_by(ids, _code_cells(notebook))):
-        if getattr(server, "stopped", True) is False:
-            server.stop()
+    for name in servers_started_by(ids, _code_cells(notebook)):
+        if getattr(names.get(name), "stopped", True) is False:
+            names[name].stop()
 
 
 def _code_cells(notebook: dict[str, Any]) -> list[CodeCell]:

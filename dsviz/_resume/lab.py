@@ -61,7 +61,7 @@ def drafts_in_lab(
 ) -> dict[str, CodeCell]:
     """Return a prerequisite that replaces a step's own answer, for each cell that has one."""
     lab = lab_named(metadata["dsviz"]["lab"])
-    places = lab.classes | {one.variable: one.cell for one in lab.questions}
+    places = {**lab.classes, **{one.variable: one.cell for one in lab.questions}}
     present = {cell.id for cell in cells}
 
     def is_draft(cell: CodeCell) -> bool:

@@ -64,10 +64,11 @@ def draw_sections(
         for number, row in enumerate(rows):
             if not number or row["label"] != rows[number - 1]["label"]:
                 lines, dimmed = _label(row), bool(row.get("dimmed"))
-                style = {"bold": not dimmed, "colour": "soft" if dimmed else "ink", "align": "left"}
+                style: dict[str, Any] = {"bold": not dimmed, "colour": "soft" if dimmed else "ink"}
                 for place, line in enumerate(lines):
                     middle = y + 12 + 12 * place - 6 * (len(lines) - 1)
-                    sheet.text(left, middle, fit(line, gutter - 6, SIZE, True), size=SIZE, **style)
+                    text = fit(line, gutter - 6, SIZE, True)
+                    sheet.text(left, middle, text, size=SIZE, align="left", **style)
             _row(sheet, row, left + gutter, y, step, left + width)
             y += _row_height(row)
         if section.get("lost"):

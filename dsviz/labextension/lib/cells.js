@@ -1,4 +1,4 @@
-// Facts about a notebook's cells that several parts need. Except for the last, these take models, not widgets.
+// Facts about a notebook's cells that several parts need. These take models, except for the last one.
 
 export const sourceOf = (cell) => cell.sharedModel.getSource();
 
