@@ -48,6 +48,7 @@ def answers(cells: list[Any]) -> list[Any]:
             ends_in_question = _unfolded(cell).rstrip().endswith("?")
             continue
         part = cell.get("id", "").partition("-")[0]
+        ends_in_question &= "nbgrader" not in cell.metadata  # in a lab, the learner answers it
         if re.search(r"(?<![\w.])(predict\(|run_book\([^,)]+\))", cell.source):
             asked.add(part)
             continue
