@@ -41,14 +41,14 @@ def answers(cells: list[Any]) -> list[Any]:
     """
     asked, found, before, of_engine = set(), [], None, False
     ends_in_question = needs_stop = False
+    is_lab = any("nbgrader" in cell.metadata for cell in cells)  # it ships without outputs
     for cell in cells:
         last, before = before, cell
         if cell.cell_type != "code":
             of_engine = cell.get("id", "").startswith("engine") and "?" in _unfolded(cell)
-            ends_in_question = _unfolded(cell).rstrip().endswith("?")
+            ends_in_question = not is_lab and _unfolded(cell).rstrip().endswith("?")
             continue
         part = cell.get("id", "").partition("-")[0]
-        ends_in_question &= "nbgrader" not in cell.metadata  # in a lab, the learner answers it
         if re.search(r"(?<![\w.])(predict\(|run_book\([^,)]+\))", cell.source):
             asked.add(part)
             continue
