@@ -47,14 +47,6 @@ LEFT_OUT = (
 )
 #: Those of them that only the pages of labs download.
 _GRADER = ("grading", "lab", "_lab", "problems")
-#: The part of the grader that reads code, which a lesson needs to choose its cells.
-_PARSER = (
-    "__init__",
-    "syntax",
-    "_notebook/__init__",
-    "_notebook/statements",
-    "_notebook/side_effects",
-)
 _SUFFIXES = (".py", ".js", ".css", ".toml", ".json")
 LIBRARIES = ("traitlets", "tqdm")  # pure Python, and all that a page needs besides
 THEMES = ("sphinx", "sphinx-book-theme", "pydata-sphinx-theme")  # pages load their scripts
@@ -160,8 +152,6 @@ def _files() -> Iterable[tuple[str, Path]]:
         parts = file.relative_to(PACKAGE).parts
         if file.suffix in _SUFFIXES and not {*parts} & {*LEFT_OUT}:
             yield "/".join(("dsviz", *parts)), file
-    for module in _PARSER:
-        yield f"dsviz/grading/{module}.py", PACKAGE / f"grading/{module}.py"
     for file in (HERE / "stand_ins").glob("*.py"):
         yield f"stand_ins/{file.name}", file
     for library in LIBRARIES:

@@ -43,6 +43,9 @@ async function showPath({ commands, shell }) {
   commands.execute("notebook:run-cell");
 }
 
+// For a moment after its cells appear, Jupyter has not read the file's kernel, and would ask for one.
+const isOpening = ({ model, sessionContext: session }) => session.hasNoKernel && model.defaultKernelName && !session.kernelPreference.name;
+
 function watchDocument(app, context) {
   const [state, runs] = [new SavedState(context, app), new KernelRuns(context)];
   runs.addEventListener("finished", ({ detail: cell }) => isLab(context.model) && isCheck(cell) && state.saveSoon());
@@ -67,8 +70,7 @@ function watchNotebooks(app) {
     if (view && id === "notebook:interrupt-kernel") view.runs.noteInterrupt();
     const runsOneCell = view && (Object.hasOwn(ADVANCES, id) || id === RUN_AND_INSERT) && !args?.isResuming && isOurs(panel.model);
     if (!runsOneCell) return execute();
-    // Until the file is ready, Jupyter does not know its kernel, and would ask for one.
-    if (view.catchUp.isBusy || !panel.context.isReady) return Promise.resolve(false);
+    if (view.catchUp.isBusy || isOpening(panel)) return Promise.resolve(false);
     const run = () => view.catchUp.around(execute);
     return id === RUN_AND_INSERT ? run() : view.reader.run(run, ADVANCES[id], isShiftEnter());
   });
