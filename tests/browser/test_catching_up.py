@@ -203,7 +203,7 @@ def test_a_key_that_comes_before_the_file_is_ready_asks_for_no_kernel(tab):
     notebook.leave()
     notebook.page.route("**/checkpoints*", lambda route: held.append(route))
     notebook.page.goto(notebook.address)
-    notebook.page.wait_for_function("window.jupyterapp?.shell.currentWidget?.model?.cells.length")
+    notebook.page.wait_for_function("window.jupyterapp?.shell.currentWidget?.context?.isReady")
     notebook.js("jupyterapp.commands.execute('notebook:run-cell-and-select-next')")
     notebook.page.wait_for_timeout(1000)
     assert held

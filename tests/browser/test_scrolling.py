@@ -142,7 +142,7 @@ def test_a_busy_machine_gets_to_the_last_place_if_the_learner_waits(mode, tab, w
 def test_tab_shows_all_of_a_player_that_fits_and_otherwise_the_control(tab):
     learner = learner_at_player(tab)
     focused = learner.cell(PLAYER).locator(".ds-player :focus")
-    for pixels, key in [(300, "Shift+Tab"), (-300, "Shift+Tab"), (900, "Tab")]:
+    for pixels, key in [(300, "Tab"), (-300, "Tab"), (900, "Shift+Tab")]:  # from Next
         learner.wheel(pixels)
         assert not learner.sees(PLAYER)
         learner.press(key)

@@ -44,7 +44,7 @@ async function showPath({ commands, shell }) {
 }
 
 // For a moment after its cells appear, Jupyter has not read the file's kernel, and would ask for one.
-const isOpening = ({ model, sessionContext: session }) => session.hasNoKernel && model.defaultKernelName && !session.kernelPreference.name;
+const isStillLoading = ({ model, sessionContext: session }) => session.hasNoKernel && model.defaultKernelName && !session.kernelPreference.name;
 
 function watchDocument(app, context) {
   const [state, runs] = [new SavedState(context, app), new KernelRuns(context)];
@@ -70,7 +70,7 @@ function watchNotebooks(app) {
     if (view && id === "notebook:interrupt-kernel") view.runs.noteInterrupt();
     const runsOneCell = view && (Object.hasOwn(ADVANCES, id) || id === RUN_AND_INSERT) && !args?.isResuming && isOurs(panel.model);
     if (!runsOneCell) return execute();
-    if (view.catchUp.isBusy || isOpening(panel)) return Promise.resolve(false);
+    if (view.catchUp.isBusy || isStillLoading(panel)) return Promise.resolve(false);
     const run = () => view.catchUp.around(execute);
     return id === RUN_AND_INSERT ? run() : view.reader.run(run, ADVANCES[id], isShiftEnter());
   });
