@@ -115,7 +115,7 @@ def test_an_exception_is_shown_once_and_without_a_rule_that_the_learner_has_not_
     failed = checked(submission, check)
     assert _failure(submission.lab, "Step 1 has not passed yet.", failed).note == ""
     case = failed.counterexample
-    player = player_of(case, case.scenario.checks, (failed.trace, failed.verdict))
+    player = player_of(submission.lab, case, case.scenario.checks, (failed.trace, failed.verdict))
     assert (player.verdicts, player._view["notice"]) == ([], "")
     assert "Your code: a run in which no fault is injected" in repr(player)
 
