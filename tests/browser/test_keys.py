@@ -12,6 +12,16 @@ NUMBER = SETUP | {
     "end": "",
 }
 QUIZ = SETUP | {"quiz": "quiz('03-failover', part='core')", "end": ""}
+WIDGETS = {
+    "setup": "import dsviz\nfrom dsviz.lesson import *",
+    "quiz": "quiz('03-failover', part='core')",
+    "cards": "interview('03-failover', part='core')",
+    "player": "dsviz.Player(dsviz.tour.cluster(), stops=dsviz.tour.STOPS)",
+    "question": "predict('mine/E1', 'How many?')",
+    "result": "reveal('mine/E1', 7)",
+    "sketch": "open_lab('P1-url-shortener').sketch()",
+    "end": "",
+}
 
 
 def opened(tab, cells):
@@ -114,6 +124,24 @@ def test_a_number_is_typed_but_never_entered_by_scrolling(tab):
     assert field.input_value() == "7"
 
 
+@pytest.mark.parametrize("leaves", [False, True])
+def test_a_skipped_prediction_shows_its_result_before_the_text_about_it(tab, leaves):
+    learner = Learner(tab(shipped("course/03-failover.ipynb")))
+    learner.select("e1-predict")
+    learner.press("Shift+Enter", "Shift+Enter")
+    hold(learner, 60)  # only a press of its own gives the answer away
+    result = learner.cell("e1-reveal")
+    expect(result).to_contain_text("You have not made a prediction yet")
+    learner.press(*["Escape"] * leaves, "Shift+Enter")
+    assert result.get_by_text("Observed").count() == (not leaves)
+    assert learner.look()["e1-look"]["covered"] == leaves
+    if not leaves:
+        expect(result.get_by_text("Observed")).to_be_in_viewport()
+        assert learner.is_inside("e1-reveal")
+        learner.press("Shift+Enter")
+    assert learner.selected == "e1-look"
+
+
 def test_a_letter_moves_to_an_option_and_enter_chooses_it(tab):
     learner = opened(tab, QUIZ)
     quiz = learner.cell("quiz")
@@ -186,3 +214,72 @@ def test_shift_enter_goes_on_from_a_heading_in_the_table_of_contents(tab):
             learner.press("Shift+Enter")
     assert (learner.selected, learner.offset >= offset) == ("e2-fix", True)
     assert learner.look()["e2-explain"]["covered"]
+
+
+def test_keys_inside_a_widget(tab):
+    learner = Learner(tab(WIDGETS))
+    learner.tab.run("setup", "quiz", "cards", "player", "question", "sketch")
+    learner.look()
+    outline = (
+        "return content.widgets.map(({ model }) => [model.id, model.type, model.executionCount])"
+    )
+    before = learner.tab.js(outline)
+    controls = {
+        "quiz": [".dk-answer", ".dk-tag"],
+        "cards": ["button"],
+        "player": [".ds-next", ".ds-narration"],
+    }
+    for (id, selectors), following in zip(controls.items(), list(WIDGETS)[2:], strict=False):
+        for selector in selectors:
+            learner.reach(learner.cell(id).locator(selector).first)
+            for key in ("b", "x", "d", "d", "m", "Control+Backspace"):
+                learner.page.keyboard.press(key)
+            learner.page.wait_for_timeout(1500)  # until an answer's own save is over
+            learner.tab.edit("end", f"# {id} {selector}")
+            learner.press("Control+s")
+            learner.tab.wait_for_file(f"# {id} {selector}")
+            learner.press("Shift+Enter")
+            if selector == ".ds-next":  # there was one more stop
+                learner.press("Shift+Enter")
+            assert learner.selected == following
+    assert learner.tab.js(outline) == before
+
+    text = learner.cell("sketch").locator("textarea").first
+    learner.reach(text)
+    learner.press("a", "Shift+Enter", "b")
+    expect(text).to_have_value("a\nb")
+
+    field = learner.cell("question").locator("input")
+    learner.reach(field, (0.2, 0.5))
+    learner.press("Shift+Enter")  # nothing was entered
+    assert (learner.selected, learner.has_output("result")) == ("result", 0)
+    learner.reach(field, (0.2, 0.5))
+    learner.press("7", "0", "0", "Shift+Enter")
+    expect(learner.cell("question")).to_contain_text("between 0 and 100")
+    assert (learner.selected, learner.has_output("result")) == ("question", 0)
+    learner.press("Control+a", "7", "Shift+Enter")
+    expect(learner.cell("result")).to_contain_text("Correct")
+
+    learner.reach(learner.cell("player").locator(".ds-node[data-node='leader']"))
+    learner.press("Escape", "b")  # closes the menu
+    assert len(learner.tab.js(outline)) == len(before)
+    learner.press("Escape", "b")
+    assert len(learner.tab.js(outline)) == len(before) + 1
+
+
+def test_a_busy_page_keeps_a_line_break_in_a_text_area_and_adds_none_to_code(tab):
+    learner = Learner(tab({id: WIDGETS[id] for id in ("setup", "sketch", "end")}))
+    learner.press("Shift+Enter", "Shift+Enter")
+    # JupyterLab watches the input for 10 ms after each key, and a busy page runs that timer late.
+    learner.tab.js(
+        """const start = setTimeout;
+        window.setTimeout = (run, ms, ...rest) => start(run, ms === 10 ? 2000 : ms, ...rest);"""
+    )
+    text = learner.cell("sketch").locator("textarea").first
+    learner.reach(text)
+    learner.press("a", "Shift+Enter", "b", "Enter", "c")
+    assert text.input_value() == "a\nb\nc"
+    learner.reach(learner.cell("end").locator(".cm-content"))
+    learner.press("7", "Shift+Enter")
+    expect(learner.cell("end").locator(".jp-OutputArea-output")).to_have_text("7")
+    assert learner.tab.js("return cell.model.sharedModel.getSource()", "end") == "7"

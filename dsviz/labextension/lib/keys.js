@@ -60,7 +60,7 @@ function onKey(event, scope, { panel, reader }, cell) {
     event.preventDefault();
     if (scope.matches("button")) scope.click();
     else if (scope.matches(".ds-saved")) scope.querySelector("button").click();
-    else if (saveAnswer(scope) || reader.showNextStop(cell)) return;
+    else if (saveAnswer(scope) || reader.showSkippedResult(cell) || reader.showNextStop(cell)) return;
     else if (document.fullscreenElement) document.exitFullscreen().then(() => reader.goOn(cell));
     else reader.goOn(cell);
   } else if (key === "Escape") {

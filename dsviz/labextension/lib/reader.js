@@ -78,6 +78,13 @@ export class Reader {
     if (wasInWidget) this.#left = cell;
   }
 
+  /** Show a result that is still folded because its question was skipped. Returns whether there was one. */
+  showSkippedResult(cell) {
+    const widget = cell.node.querySelector(".ds-kit[data-folded]");
+    if (widget) this.open(cell, () => widget.dispatchEvent(new Event("dsviz:unfold")));
+    return Boolean(widget);
+  }
+
   /** Show the next stop of a cell's guided player. Returns whether there was one. */
   showNextStop(cell) {
     const guide = guideIn(document.fullscreenElement?.parentNode ?? cell.node);
