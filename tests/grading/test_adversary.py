@@ -96,7 +96,7 @@ def test_correct_code_survives_every_move():
     [
         (ObeysLatePuts, Late(), "The “put” from c to s, sent at"),
         (AnswersOnce, Lose(), "The “stored” from s to c, sent at"),
-        (RepliesFirst, Kill(power=True), "s loses power at"),
+        (RepliesFirst, Kill(power=True), "Node s loses power at"),
     ],
 )
 def test_one_aimed_fault_finds_the_bug(store, move, fault):
@@ -111,7 +111,8 @@ def test_a_second_fault_during_recovery_finds_the_bug():
     moves = (Kill((5,)), Kill((5,), power=True))
     assert marked(TrustsThePageCache, *moves, depth=1, cases=120).ok
     faults = marked(TrustsThePageCache, *moves, depth=2, cases=120).report.faults
-    assert [fault.split()[1] for fault in faults] == ["crashes", "restarts", "loses", "restarts"]
+    verbs = [fault.removeprefix("Node s ").split()[0] for fault in faults]
+    assert verbs == ["crashes", "restarts", "loses", "restarts"]
 
 
 def test_a_waived_verdict_does_not_count():
