@@ -56,7 +56,7 @@ function logSection(members, positions, t, named, texts, most) {
 }
 
 /** A view's node, and why the view is out of date, if it is. dsviz/draw/_outages.py decides that. */
-function sourceOf({ node, outages = [] }, t) {
+export function sourceOf({ node, outages = [] }, t) {
   return { node, outage: outages.find(([from, to]) => from <= t && t < (to ?? Infinity))?.[2] ?? "" };
 }
 

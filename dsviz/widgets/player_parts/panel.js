@@ -1,7 +1,7 @@
 // ---- The data panel: what the nodes hold now, beside the cluster ----------------------------------
 
 import { ruler, textWidth } from "./canvas.js";
-import { cellsNamed, labeled, sectionsAt } from "./data.js";
+import { cellsNamed, labeled, sectionsAt, sourceOf } from "./data.js";
 import { violationsAt } from "./failure.js";
 import { drawFigure, keysIn } from "./figure.js";
 import { FONT, after, clamp, fillWith, h } from "./helpers.js";
@@ -11,6 +11,7 @@ import { remember, remembered } from "./preferences.js";
 import { boundsOf } from "./zoom.js";
 
 const LABEL_PX = 90; // about what a row's label and the padding take
+const ID_PX = 55; // the part of that which is for the label's text
 const HEIGHTS = { padding: 20, section: 32, columns: 19, row: 31, marker: 16 }; // px, as in the style sheet
 const WRAPPING = ["queue", "ownership", "levels"]; // views whose cells need not line up in columns
 const GROUP_COLOURS = ["blue", "purple", "teal", "green", "amber"]; // KIND_COLOURS in theme.py
@@ -48,7 +49,7 @@ export class DataPanel {
     ruler.font = `400 12px ${FONT}`;
     const words = longest(cells.flatMap(([, [text]]) => (text.length > 9 ? text.split(" ") : text)), 8); // a long text may wrap
     this.cellWidth = clamp(Math.max(0, ...words.map((word) => textWidth(ruler, word))) + 12, 36, 110);
-    this.nameWidth = Math.max(0, ...run.nodes.map(({ title = "" }) => textWidth(ruler, title) - 55)); // beyond that of an id
+    this.nameWidth = Math.max(0, ...run.nodes.map(({ title = "" }) => textWidth(ruler, title)));
     this.key = null;
     this.tabs.hidden = !tracks.length;
     this.box.hidden = !this.shown;
@@ -75,10 +76,17 @@ export class DataPanel {
     this.box.classList.toggle("ds-dense", this.height > this.player.sizes.diagram.height + 12);
   }
 
+  /** A label such as "(before crash)" can be wider than any name, and takes its room from the cells. */
+  labelWidth(t) {
+    ruler.font = `400 12px ${FONT}`;
+    const outages = this.player.run.views.map((track) => textWidth(ruler, `(${sourceOf(track, t).outage})`));
+    return LABEL_PX - ID_PX + Math.max(ID_PX, this.nameWidth, ...outages);
+  }
+
   /** Touch the page only when something has changed: most frames of a playing run change nothing. */
   draw(t) {
     const { run, sizes, guide } = this.player;
-    const places = clamp(Math.floor((sizes.diagram.width - LABEL_PX - this.nameWidth) / (this.cellWidth + 3)), 3, 16);
+    const places = clamp(Math.floor((sizes.diagram.width - this.labelWidth(t)) / (this.cellWidth + 3)), 3, 16);
     const violations = violationsAt(this.player, t);
     const key = [after(this.changes, t), places, sizes.diagram.height, violations.length, guide.current?.at].join();
     if (key === this.key) return;
