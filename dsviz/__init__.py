@@ -69,8 +69,11 @@ def __getattr__(name: str) -> Any:
         raise AttributeError(
             f"module 'dsviz' has no attribute {name!r}; it has {', '.join(__all__)}"
         )
+    package = sys.modules.get("dsviz.check")  # if so, `dsviz._resume` has taken it from here
     home = import_module(_HOME[name])
-    if name in ("faults", "latency", "laws", "tour", "views", "charts"):
+    if name == "check" and package:
+        value = package
+    elif name in ("faults", "latency", "laws", "tour", "views", "charts"):
         value = import_module(f"{_HOME[name]}.{name}")
     else:
         value = getattr(home, name)

@@ -90,6 +90,7 @@ EXTENDED = (
     "tests/test_offered.py",
     "tests/test_paths.py",
     "tests/test_resume.py",
+    "tests/test_resume_labs.py",
     "tests/test_retired_labels.py",
     "tests/test_run_book.py",
     "tests/test_saved_answers.py",

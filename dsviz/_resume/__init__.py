@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import json
 import re
+import sys
 from collections.abc import Container, Mapping, Sequence
 from dataclasses import asdict, dataclass
 from typing import Any
@@ -134,7 +135,16 @@ def _code_cells(notebook: dict[str, Any]) -> list[CodeCell]:
 
 def reply_to(request: str, shell: Any) -> Reply:
     """Answer ``labextension/lib/planner.js``. Only `stop_servers` changes anything."""
-    name, notebook, argument = json.loads(request)
+    try:
+        return _reply(shell, *json.loads(request))
+    finally:
+        # Planning imports the package `dsviz.check`. A cell's `from dsviz import check` would find
+        # it, and not load `dsviz.lesson`, which has to follow the cells from there on.
+        if "dsviz.lesson" not in sys.modules:
+            vars(sys.modules["dsviz"]).pop("check", None)
+
+
+def _reply(shell: Any, name: str, notebook: dict[str, Any], argument: Any) -> Reply:
     if name == "stop_servers":
         stop_servers(notebook, argument, shell.user_ns)
         return Reply({})
