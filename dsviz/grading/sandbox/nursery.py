@@ -24,6 +24,7 @@ from dsviz._cells.syntax import tree
 from dsviz.errors import DsvizError
 from dsviz.grading.run import Stopped, _OverLimit
 from dsviz.grading.sandbox import wire
+from dsviz.grading.sandbox._interrupts import deferred_interrupt
 
 EVENT_S = 3.0  # in which a handler must return
 EXTENSIONS = 20  # so often it gets as long again, if it had to wait for a processor
@@ -158,6 +159,15 @@ class Nursery:
             )
 
     def _starts(self, way: Way, cells: Mapping[str, str]) -> bool:
+        try:
+            return self._spawn(way) and self._shakes_hands(cells)
+        except KeyboardInterrupt:
+            if self._process is not None:
+                self.close()
+            raise
+
+    @deferred_interrupt()  # or there could be a process that nobody waits for
+    def _spawn(self, way: Way) -> bool:
         self.isolation, command = way
         ours, theirs = socket.socketpair()
         try:
@@ -177,7 +187,7 @@ class Nursery:
         finally:
             theirs.close()
         self._control = ours
-        return self._shakes_hands(cells)
+        return True
 
     def _shakes_hands(self, cells: Mapping[str, str]) -> bool:
         """Hand over the cells; whether an answer came. Nothing of the submission has run yet."""
@@ -256,6 +266,7 @@ class Nursery:
         with contextlib.suppress(OSError):
             self._control.sendall(b"K%07d" % number)
 
+    @deferred_interrupt()
     def close(self) -> None:
         """End every process, by its id."""
         self._control.close()  # it ends its children, then itself
