@@ -373,3 +373,27 @@ def test_why_explains_the_future_that_is_looked_at(watch: Any) -> None:
     tab = player.root.get_by_role("tab", name="original")
     assert tab.get_attribute("aria-selected") == "true"
     assert "future=0" in player.root.locator(".ds-foot").inner_text()
+
+
+@pytest.mark.parametrize("repeats", [1, 8])
+def test_the_caption_shortens_only_a_long_verdict_that_is_under_the_picture(watch, repeats):
+    first = "The read at 1.5 ms is stale."
+    whole = first + " It missed a write." * repeats
+    checks = f"""
+def one(trace):
+    return Verdict("one", "violated", {whole!r}, at=25)
+def other(trace):
+    return Verdict("other", "violated", {whole!r}, at=25)
+player = Player(scenario, checks=(one, other))
+player
+"""
+    player = watch(SETUP + checks)
+    player.scrub(player.duration)
+    captions = set()
+    for lamp in player.root.locator(".ds-lamp").all():
+        lamp.click()
+        player.page.wait_for_timeout(200)
+        captions.add(player.root.locator(".ds-caption").inner_text())
+    # Only one of the two verdicts is under the picture.
+    assert whole in player.root.locator(".ds-result").inner_text()
+    assert captions == ({whole} if repeats == 1 else {first, whole})

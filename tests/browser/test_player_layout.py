@@ -12,7 +12,7 @@ from dsviz.draw.export import PLAYER_STYLES, player_script
 
 AUDIT = Path(__file__).with_name("layout_audit.js").read_text(encoding="utf-8")
 COURSE = ROOT / "course"
-SAMPLE = ("00-start", "03-", "11-", "14-", "19-", "deep-dives/B-replicated-database/2-")
+SAMPLE = ("00-", "02-", "03-", "04-", "11-", "14-", "19-", "deep-dives/B-replicated-database/2-")
 NOTEBOOKS = sorted(
     path.relative_to(COURSE).as_posix()
     for path in COURSE.rglob("*.ipynb")

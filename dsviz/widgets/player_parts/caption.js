@@ -7,6 +7,7 @@ import { QUIET_FACTOR } from "./playback.js";
 import { lastHeadline, sentenceAt, sentenceOfFlights } from "./sentences.js";
 
 const HEADLINE_SECONDS = 3; // at normal speed
+const ROOM = 120; // about as many characters as fit on a phone
 
 export class Caption {
   constructor(player, parent) {
@@ -32,9 +33,12 @@ export class Caption {
   }
 
   whilePaused() {
-    const { run, t, marked } = this.player;
+    const { run, t, marked, result } = this.player;
     const verdict = run.verdicts[marked.verdict] ?? violationsAt(this.player, t).findLast((one) => sinceOf(one) === t);
-    return verdict?.sentence ?? this.at(t);
+    if (!verdict) return this.at(t);
+    const { sentence } = verdict;
+    // The first sentence is enough if all of a long verdict is under the picture.
+    return sentence.length > ROOM && result.quotes(verdict, t) ? sentence.replace(/\. [A-Z(].*/s, ".") : sentence;
   }
 
   /** What happened last, for long enough to be read. */

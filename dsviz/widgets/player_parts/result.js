@@ -72,6 +72,12 @@ export class Result {
     [...this.line.querySelectorAll("button")].find((button) => button.textContent === focused)?.focus({ preventScroll: true });
   }
 
+  /** Whether this box has the whole text of a verdict at a time. */
+  quotes(verdict, t) {
+    const { view, active } = this.player;
+    return !this.answer && view.why?.run !== active && violationsAt(this.player, t).at(-1) === verdict;
+  }
+
   get storyIsOver() {
     return this.player.t >= this.player.guide.stops.at(-1)?.at;
   }
