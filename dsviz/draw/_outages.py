@@ -36,10 +36,12 @@ def with_outages(trace: Trace, data: Mapping[str, Any]) -> list[dict[str, Any]]:
         by_title = _BY_ROW.get(track["row"]) or storage.get(title)
         # A position has the title and the row of another node's log.
         kind = by_role or (track["kind"] != "position" and by_title) or ""
-        if not kind and number < trace._labels.get("derived", 0):
+        is_derived = number < trace._labels.get("derived", 0)
+        if not kind and is_derived:
             kind = "history"  # it is read from the trace, and goes on while its node is down
         spans = [span for one in by_node.get(node, ()) for span in _spans(track, kind, one)]
-        tracks.append(track | {"outages": spans} if spans else track)
+        frames = _frozen_frames(track, spans) if is_derived and kind == "memory" else {}
+        tracks.append(track | frames | {"outages": spans} if spans else track)
     return tracks
 
 
@@ -47,6 +49,18 @@ def outage_at(track: Mapping[str, Any], t: float) -> str:
     """Return the label of a track at a time, which is empty while it is up to date."""
     spans = track.get("outages", ())
     return next((text for start, end, text in spans if start <= t and (end is None or t < end)), "")
+
+
+def _frozen_frames(track: Mapping[str, Any], spans: list[list[Any]]) -> dict[str, Any]:
+    """Delay the changes during an outage, so that what was erased stays readable."""
+    first, *changes = track["t"]
+    for start, end, _ in spans:
+        if end is None:
+            changes = [t for t in changes if t < start]
+        else:
+            changes = [end if start <= t < end else t for t in changes]
+    times = [first, *changes]
+    return {"t": times, "frames": track["frames"][: len(times)]}
 
 
 def _spans(track: Mapping[str, Any], kind: str, outage: _Outage) -> Iterator[list[Any]]:

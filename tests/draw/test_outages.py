@@ -71,6 +71,25 @@ def test_memory_stays_erased_until_the_restarted_node_shows_its_own():
     assert labels(run(Crash("db", 30)), 55) == ["erased", *["before restart"] * 3]
 
 
+@pytest.mark.parametrize("restarts", [True, False])
+def test_memory_that_is_read_from_the_trace_keeps_what_was_erased(restarts):
+    def queues(trace):
+        for t, items in ((0, []), (20, ["a"]), (30, [])):
+            for title in ("Unsent", "History"):
+                yield t, "db", views.Queue(title, items)
+
+    def shown(t):
+        rows = {section["title"]: section["rows"][0] for section in marked_sections(trace, t)}
+        return [(len(rows[one]["cells"]), rows[one]["outage"]) for one in ("Unsent", "History")]
+
+    scenario = Scenario("store", {"db": Store()}, 100)
+    marked = replace(scenario, _views=queues, _labels={"views": {"Unsent": "memory"}})
+    trace = marked.run(faults=[Crash("db", 30), *[Restart("db", 50)] * restarts], views=True)
+    assert shown(40) == [(1, "erased"), (0, "down")]
+    assert shown(70) == ([(0, ""), (0, "")] if restarts else shown(40))
+    assert trace.views[0]["t"] == [0, 20, 30]
+
+
 def test_the_text_alternative_has_the_labels_and_the_trace_does_not():
     trace = run(Crash("db", 30))
     memory, disk, mixed, _ = map(described, sections(trace, 40))
