@@ -1,5 +1,6 @@
 """An interrupt stops a grade at once, says so, and leaves no process behind."""
 
+import gc
 import signal
 import subprocess
 import threading
@@ -19,6 +20,7 @@ EARLIER = {"status": "failed", "title": "5 of 10", "report": "", "time": 1}
 
 @pytest.fixture(autouse=True)
 def interruptible():
+    gc.collect()  # Python would discard an interrupt in a finalizer of an earlier test's garbage
     # A background job inherits an ignored SIGINT.
     handler = signal.signal(signal.SIGINT, signal.default_int_handler)
     yield
