@@ -172,19 +172,28 @@ def test_an_answer_in_a_notebook_of_ones_own_starts_no_other_code(tab):
     expect(learner.cell("result")).to_contain_text("You predicted 5")
 
 
-def test_an_added_cell_that_asks_for_input_comes_into_view(tab):
+@pytest.mark.parametrize("scrolls_away", [False, True])
+def test_an_added_cell_that_asks_for_input_comes_into_view(tab, scrolls_away):
     filler = {f"text{n}": "## A section\n\n" + "Text.\n\n" * 10 for n in range(5)}
-    setup = "import dsviz\nx = int(input('How many?'))"
-    learner = Learner(tab(small_lesson({"setup": setup, **filler, "show": "x + 1", "end": ""})))
+    setup = "import dsviz, time\nx = int(input('Tens?') + input('Ones?'))\ntime.sleep(3)"
+    show = "time.sleep(1)\nprint('A line.\\n' * 10, x + 1)"
+    learner = Learner(tab(small_lesson({"setup": setup, **filler, "show": show, "end": ""})))
     learner.select("show")
     learner.page.keyboard.press("Shift+Enter")
-    field = learner.page.locator(".jp-Stdin-input")
-    expect(field).to_be_focused()
-    learner.page.wait_for_timeout(500)
-    expect(field).to_be_in_viewport(timeout=5000)
-    learner.page.keyboard.type("41\n")
-    expect(learner.output("show")).to_have_text("42")
-    assert learner.sees("show")
+    for prompt, answer in (("Tens?", "4\n"), ("Ones?", "1\n")):
+        field = learner.page.locator(".jp-Stdin", has_text=prompt).locator("input")
+        expect(field).to_be_focused()
+        learner.page.wait_for_timeout(1000)
+        expect(field).to_be_in_viewport(timeout=5000)
+        learner.page.keyboard.type(answer)
+    if scrolls_away:
+        expect(learner.cell("show")).to_be_in_viewport()
+        learner.wheel(-1000)
+    expect(learner.output("show")).to_contain_text("42")
+    assert learner.sees("show") != scrolls_away
+    if scrolls_away:
+        expect(learner.cell("show")).not_to_be_in_viewport()
+    assert learner.selected == "end"
 
 
 @pytest.mark.parametrize(("source", "helps"), [("%timeit x + 1", False), ("%time x + 1", True)])

@@ -72,6 +72,13 @@ export class Reader {
     this.#select(cell);
   }
 
+  /** A prompt has taken the reader away from a cell. Go back, and follow its output until its run has `ended`. */
+  async returnTo(cell, selected, ended) {
+    this.#select(selected);
+    await showCell(this.#notebook, cell);
+    if (!cell.isDisposed) this.open(cell, () => ended, false);
+  }
+
   /** Give the focus back to a cell. Shift+Enter would otherwise run it, and enter its widget again. */
   leave(cell, wasInWidget) {
     cell.node.focus({ preventScroll: true });

@@ -3,7 +3,7 @@
 import { cellById, hasFailed, hasSeveralSelected, sourceOf } from "./cells.js";
 import { interceptExecution, withoutScrollingAway } from "./internals.js";
 import { Plans } from "./plans.js";
-import { showBox, showCell } from "./scrolling.js";
+import { showBox } from "./scrolling.js";
 
 const runners = new WeakMap(); // by notebook
 const notes = new WeakMap(); // by cell: how its next execution has come about
@@ -79,7 +79,8 @@ export class Runner {
     const { id } = cell.model;
     const mayNeedMore = () => isAlone && this.#plans.mayNeedMore(this.#cell(id).model);
     if (!sourceOf(cell.model).trim() || (this.#queue.isEmpty && !mayNeedMore())) return execute(cell);
-    return new Promise((resolve) => {
+    const origin = { targetId: id };
+    origin.ended = new Promise((resolve) => {
       let reply;
       const start = (target) => (reply = execute(target));
       const run = {
@@ -91,7 +92,7 @@ export class Runner {
           if (chosen.length === 1) this.#adding.delete(run);
           return chosen;
         },
-        execute: async (one) => (one === id && !this.#adding.has(run) ? (await start(this.#cell(id)))?.content : this.#execute(one, id, start)),
+        execute: async (one) => (one === id && !this.#adding.has(run) ? (await start(this.#cell(id)))?.content : this.#execute(one, origin, start)),
         onProgress: (...step) => {
           this.#adding.add(run);
           this.#view.barOf(this.#cell(id)).showProgress(...step);
@@ -108,13 +109,15 @@ export class Runner {
       cell.model.executionState = "running";
       this.#queue.add(run);
     });
+    return origin.ended;
   }
 
   /** Make a cell live. Resolves to a problem, if there is one, which the caller has to `report`. */
   resume(cell, isPressed) {
     const { id } = cell.model;
     interceptExecution(cell, onExecute);
-    return new Promise((resolve) => {
+    const origin = { targetId: id };
+    origin.ended = new Promise((resolve) => {
       let isSent = false;
       this.#queue.add({
         id,
@@ -122,7 +125,7 @@ export class Runner {
         choose: (signal) => this.#plans.resume(id, isPressed, signal),
         execute: (one) => {
           isSent = one === id;
-          return this.#execute(one, id);
+          return this.#execute(one, origin);
         },
         onProgress: (...step) => this.#view.barOf(this.#cell(id)).showProgress(...step),
         onEnd: (problem) => {
@@ -131,6 +134,7 @@ export class Runner {
         },
       });
     });
+    return origin.ended;
   }
 
   /** End a cell's progress, and say why it has not run, if there is a problem. */
@@ -151,18 +155,31 @@ export class Runner {
     if (bar.isShown) bar.showProgress();
   }
 
-  /** Run one cell of a plan, and resolve to its reply's content. `startTarget` starts the last, if it is given. */
-  async #execute(id, targetId, startTarget) {
+  /** Go back from a cell whose prompt has closed, unless another is open, or the learner has moved on. */
+  #returnFrom(cell, { targetId, selected, ended }) {
+    const { panel, reader } = this.#view;
+    const target = this.#cell(targetId);
+    if (!target || panel.content.activeCell !== cell || panel.node.querySelector(".jp-Stdin")) return;
+    reader.returnTo(target, selected.isDisposed ? target : selected, ended);
+  }
+
+  /**
+   * Run one cell of a plan, and resolve to its reply's content. `origin` has the cell that was asked for,
+   * and a promise of the run's end. `startTarget` starts that cell, if it is given.
+   */
+  async #execute(id, origin, startTarget) {
+    const { targetId } = origin;
     const { content } = this.#view.panel;
     const cell = this.#cell(id);
     const records = recordsOf(cell);
     // The learner has not asked for the result of a cell above.
     const staysFolded = id !== targetId && cell.outputHidden;
-    let hasAsked = false;
-    const showInput = (_, { node }) => {
-      hasAsked = true;
+    const showInput = (_, prompt) => {
+      origin.selected ??= content.activeCell; // the prompt is about to select its own cell
       cell.outputHidden = false;
-      showBox(content, node.getBoundingClientRect());
+      showBox(content, prompt.node.getBoundingClientRect());
+      // Jupyter scrolls to the focused cell just after it has removed an answered prompt.
+      prompt.disposed.connect(() => queueMicrotask(() => this.#returnFrom(cell, origin)));
     };
     cell.outputArea.inputRequested.connect(showInput);
     try {
@@ -170,7 +187,6 @@ export class Runner {
       cell.outputHidden = staysFolded;
       const result = (await reply)?.content;
       if (result?.status !== "ok" && !cell.isDisposed) cell.outputHidden = false;
-      if (hasAsked && this.#cell(targetId)) showCell(content, this.#cell(targetId));
       return result;
     } catch (error) {
       if (!error.message?.startsWith("Canceled")) throw error;
