@@ -196,6 +196,20 @@ def test_an_added_cell_that_asks_for_input_comes_into_view(tab, scrolls_away):
     assert learner.selected == "end"
 
 
+@pytest.mark.parametrize(("key", "enters"), [("Shift+Enter", True), ("Control+Enter", False)])
+def test_after_a_prompt_a_player_gets_the_focus_as_it_would_have(tab, key, enters):
+    setup = "from dsviz import Player, tour\nseed = int(input('Seed?'))"
+    show = "Player(tour.cluster(), seed, stops=tour.STOPS)"
+    learner = Learner(tab(small_lesson({"setup": setup, "show": show, "end": ""})))
+    learner.select("show")
+    learner.page.keyboard.press(key)
+    expect(learner.page.locator(".jp-Stdin-input")).to_be_focused()
+    learner.page.keyboard.type("1\n")
+    expect(learner.page.locator(".jp-Stdin")).to_have_count(0)
+    assert learner.sees("show")
+    assert (learner.selected, learner.is_inside("show")) == ("show", enters)
+
+
 @pytest.mark.parametrize(("source", "helps"), [("%timeit x + 1", False), ("%time x + 1", True)])
 def test_continue_is_offered_for_a_magic_only_if_it_helps(tab, source, helps):
     learner = Learner(tab(SMALL | {"show": source}))

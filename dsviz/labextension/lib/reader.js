@@ -16,6 +16,7 @@ export class Reader {
   #folds;
   #seen = new WeakMap(); // a text cell's top and bottom
   #opening; // ends when the reader goes on, or the awaited widget is there
+  #takesFocus = false; // whether that widget is to get the focus
   #left; // the cell whose widget the reader has just left with Escape
 
   constructor(notebook, folds) {
@@ -56,6 +57,7 @@ export class Reader {
     const next = this.#after(cell);
     if (next) this.#seen.delete(next); // it is about the output that is still to come
     this.#opening?.abort();
+    this.#takesFocus = takesFocus;
     const control = (this.#opening = new AbortController());
     const stop = ({ key }) => MODIFIERS.includes(key) || control.abort();
     for (const type of ["pointerdown", "keydown"]) addEventListener(type, stop, { capture: true, signal: control.signal });
@@ -76,7 +78,7 @@ export class Reader {
   async returnTo(cell, selected, ended) {
     this.#select(selected);
     await showCell(this.#notebook, cell);
-    if (!cell.isDisposed) this.open(cell, () => ended, false);
+    if (!cell.isDisposed) this.open(cell, () => ended, this.#takesFocus);
   }
 
   /** Give the focus back to a cell. Shift+Enter would otherwise run it, and enter its widget again. */
