@@ -13,7 +13,7 @@ from typing import Any
 
 from dsviz import old_names
 
-__version__ = "0.11.0"
+__version__ = "0.12.0"
 
 _FAULTS = (
     "ClockDrift", "ClockSkew", "Crash", "Cut", "Delay", "Duplicate", "Loss", "Partition", "Pause",

@@ -32,6 +32,7 @@ RELEASES = (
     "8300e5bd",
     "748643d1",
     "fc513375",
+    "c7889839",
 )
 POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)

@@ -29,6 +29,7 @@ RELEASES = (
     "8300e5bd",
     "748643d1",
     "fc513375",
+    "c7889839",
 )
 ARCHIVES = {one: zipfile.Path(RELEASED / f"notebooks-{one}.zip") for one in RELEASES}
 PLAYERS = {one: json.loads((RELEASED / f"players-{one}.json").read_bytes()) for one in RELEASES}
@@ -48,6 +49,7 @@ QUICK = {
     "8300e5bd": ("course/00-start-here",),
     "748643d1": ("course/on-your-own/practice",),
     "fc513375": ("course/games/interview-practice",),
+    "c7889839": ("course/23-caching",),
 }
 #: References of 9be3350 had bugs that their grader missed. Today's finds them in these checks.
 BUGGY = {

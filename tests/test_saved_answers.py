@@ -221,6 +221,7 @@ QUICK = {
     "8300e5bd": ("05",),
     "748643d1": ("23",),
     "fc513375": ("24",),
+    "c7889839": ("16",),
 }
 FINISHED = {
     one: json.loads(RELEASED.with_name(f"answers-{one}.json").read_text(encoding="utf-8"))

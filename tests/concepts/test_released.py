@@ -25,6 +25,7 @@ RECORDED = {
         "8300e5bd",
         "748643d1",
         "fc513375",
+        "c7889839",
     )
 }
 LESSONS = RECORDED["5eb8cae"]
@@ -37,6 +38,7 @@ QUICK = {
     "8300e5bd": ("05",),
     "748643d1": ("23",),
     "fc513375": ("24",),
+    "c7889839": ("15",),
 }
 HUNTS = json.loads((RELEASED / "hunts-version1.json").read_text(encoding="utf-8"))
 
@@ -101,7 +103,8 @@ def test_a_link_to_a_solved_challenge_still_wins(slug):
     + lessons_of("ab59f6c4", "03")
     + lessons_of("8300e5bd", "05")
     + lessons_of("748643d1", "23")
-    + lessons_of("fc513375", "24"),
+    + lessons_of("fc513375", "24")
+    + lessons_of("c7889839", "15"),
 )
 def test_a_link_to_a_challenge_of_version_2_still_wins(release, slug):
     player = adversary(slug, link=RECORDED[release][slug]["link"])

@@ -105,6 +105,7 @@ class _Browser:
         "8300e5bd",
         "748643d1",
         "fc513375",
+        "c7889839",
     ],
 )
 def test_an_old_given_cell_is_recognized_in_any_layout(release):

@@ -69,6 +69,7 @@ QUICK = {
     "8300e5bd": (),
     "748643d1": (),
     "fc513375": (),
+    "c7889839": (),
 }
 SOLUTIONS = {
     one: zipfile.Path(ROOT / "tests" / "released" / f"notebooks-{one}.zip", "solutions/")
