@@ -67,7 +67,7 @@ def test_a_synchronized_slot_survives_a_failover(start):
 
 @needs("pg")
 def test_a_relay_that_dies_before_publishing_loses_nothing_if_it_peeks(start):
-    peek, advance = printed("10-cqrs", "engine-explain", r"`(pg_\w+)`")
+    peek, advance = printed("10-cqrs", "production-monitor", r"`(pg_\w+_(?:changes|advance))`")
     with start(0) as pg:
         assert pg.sql(CREATE.format("")).ok
         pg.put("order 1", "placed")
