@@ -10,7 +10,9 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from pathlib import Path
+from typing import Any
 
+from dsviz._cells.magics import SHELL, parsable, python_of
 from dsviz._cells.needs import needs
 from dsviz.errors import DsvizError
 from dsviz.shipped import ROOT
@@ -27,9 +29,15 @@ def code_of(notebook: str) -> list[str]:
     return ["".join(cell["source"]) for cell in cells if cell["cell_type"] == "code"]
 
 
-def guided_players(code: Sequence[str]) -> Iterator[Player]:
-    """Run the cells that make a player, and yield the players that have stops and a scenario."""
-    with closing(Session(code, needs(code))) as session:
+def guided_players(code: Sequence[str], folder: Path | None = None) -> Iterator[Player]:
+    """Run the cells that make a player, and yield the players that have stops and a scenario.
+
+    They run in the notebook's `folder`, or else in an empty one.
+    """
+    code = [python_of(source) for source in code]
+    with closing(Session(code, needs([parsable(source) for source in code]))) as session:
+        session._folder = folder or session._folder
+        session.names[SHELL] = lambda: _shell(session.names)
         for number in (n for n, source in enumerate(code) if "Player(" in source):
             for output in session.run(number):
                 if output["kind"] == "error":
@@ -38,14 +46,21 @@ def guided_players(code: Sequence[str]) -> Iterator[Player]:
                     yield player
 
 
+def _shell(names: dict[str, Any]) -> Any:
+    """Start IPython for the commands that `python_of` has to keep, as in ``files = !ls``."""
+    from IPython.core.interactiveshell import InteractiveShell
+
+    return InteractiveShell.instance(user_ns=names)
+
+
 def _key_of(player: Player) -> str:
     return player._guide._key if player._guide else ""
 
 
-def runs_of(code: Sequence[str]) -> Runs:
+def runs_of(code: Sequence[str], folder: Path | None = None) -> Runs:
     """Return the digests of the guided players' runs, by the key of their stops."""
     runs: Runs = {}
-    for player in guided_players(code):
+    for player in guided_players(code, folder):
         runs.setdefault(_key_of(player), []).append(_captions.digest_of(player._first.trace))
     return runs
 
@@ -61,9 +76,10 @@ def write(file: Path, table: dict[str, Runs]) -> None:
 def main(paths: list[Path]) -> None:
     """Replace the entries of these notebooks of the course."""
     leave_out_pictures()
+    sys.path.insert(0, "")  # as in a kernel, a cell can import a module beside its notebook
     found = {
-        path.resolve().relative_to(ROOT).as_posix(): runs_of(code_of(path.read_text("utf-8")))
-        for path in paths
+        path.relative_to(ROOT).as_posix(): runs_of(code_of(path.read_text("utf-8")), path.parent)
+        for path in map(Path.resolve, paths)
     }
     table = json.loads(_captions.CURRENT.read_text(encoding="utf-8")) | found
     write(_captions.CURRENT, {name: runs for name, runs in table.items() if (ROOT / name).exists()})

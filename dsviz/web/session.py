@@ -70,7 +70,8 @@ class Session:
         self.widgets: dict[str, Any] = {}  # by cell and place, as in "12.0"
         self.boxes: dict[int, tuple[int, tuple[Any, ...]]] = {}  # by id: its cell, what is in it
         self.now = 0
-        self._folder = TemporaryDirectory()  # in which the cells run
+        self._scratch = TemporaryDirectory()
+        self._folder = Path(self._scratch.name)  # in which the cells run
         self._edited: set[int] = set()
         # A page wants to know which cell starts, and what the reader's own code is compiled to.
         self._on_start: Callable[[int], None] = lambda number: None
@@ -108,19 +109,19 @@ class Session:
     def _in_folder(self) -> Iterator[list[Output]]:
         """Work in the cells' folder. Afterwards, the list holds the files that were written."""
         before, written = self._files(), list[Output]()
-        with chdir(self._folder.name):
+        with chdir(self._folder):
             yield written
         files = [file for file, state in self._files().items() if before.get(file) != state]
         written += [{"kind": "file", "name": f.name, "data": f.read_bytes()} for f in files]
 
     def _files(self) -> dict[Path, int]:
         """Return the files that cells have written, each with the time of its last change."""
-        files = sorted(Path(self._folder.name).iterdir())
+        files = sorted(self._folder.iterdir())
         return {file: file.stat().st_mtime_ns for file in files if file.is_file()}
 
     def close(self) -> None:
         """Remove what the cells have written."""
-        self._folder.cleanup()
+        self._scratch.cleanup()
 
     def _execute(self, number: int, source: str) -> list[Output]:
         self.now, self.shown, self.text = number, [], io.StringIO()
@@ -131,7 +132,7 @@ class Session:
         lines = [f"{line}\n" for line in source.split("\n")]
         linecache.cache[file] = len(source), None, lines, file  # errors quote their line
         try:
-            with redirect_stdout(self.text), chdir(self._folder.name):
+            with redirect_stdout(self.text), chdir(self._folder):
                 tree = ast.parse(source)
                 last = (
                     tree.body.pop() if tree.body and isinstance(tree.body[-1], ast.Expr) else None

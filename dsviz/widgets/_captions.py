@@ -28,7 +28,17 @@ def key_of(words: Iterable[tuple[str, str]]) -> str:
 
 def digest_of(trace: Trace) -> str:
     """Return a digest of the events alone, so that a run's seed or title makes no difference."""
-    return _hash(trace.to_jsonl().partition("\n")[2])
+    lines = trace.to_jsonl().splitlines()[1:]
+    rows = json.loads(f"[{','.join(lines)}]", parse_float=_rounded)
+    for row in rows:
+        if row[2] == "crash" and row[5]:  # a comment changes the line numbers of a traceback
+            row[5] = row[5].splitlines()[-1]
+    return _hash(json.dumps(rows))
+
+
+def _rounded(number: str) -> float:
+    """Drop the digits in which the math libraries of two platforms can differ."""
+    return round(float(number), 6) + 0.0  # the sum turns -0.0 into 0.0
 
 
 @cache
