@@ -15,6 +15,9 @@ export const isCheck = (cell) => /^check\(/m.test(sourceOf(cell));
 /** Whether a notebook uses the course. Any other one is left to Jupyter. */
 export const isOurs = (notebook) => Boolean(notebook) && [...notebook.cells].some((cell) => sourceOf(cell).includes("dsviz"));
 
+/** Whether several cells have this id. After a cut, JupyterLab's Duplicate keeps the original's. */
+export const isSharedId = (notebook, id) => [...notebook.cells].filter((cell) => cell.id === id).length > 1;
+
 export const cellById = (panel, id) => panel.content.widgets.find((cell) => cell.model.id === id);
 
 export const hasSeveralSelected = (notebook) => notebook.widgets.some((cell) => cell !== notebook.activeCell && notebook.isSelected(cell));

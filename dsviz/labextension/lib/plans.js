@@ -1,6 +1,6 @@
 // Which cells a run consists of. Each choice resolves to their ids, or to a problem.
 
-import { codeCells, isLab, sourceOf } from "./cells.js";
+import { codeCells, isLab, isSharedId, sourceOf } from "./cells.js";
 import { askPlanner } from "./planner.js";
 import { DROPPED, NO_PLAN, refused } from "./problems.js";
 import { lessonOf } from "./shipped.js";
@@ -25,6 +25,11 @@ export class Plans {
     return this.#state.isFileTrusted && (isLab(model) || Boolean(lessonOf(model)));
   }
 
+  // A plan names cells by id, so it could run a cell in place of its copy.
+  #isAmbiguous(ids) {
+    return ids.some((id) => isSharedId(this.#view.panel.model, id));
+  }
+
   #situationOf(cell) {
     return JSON.stringify([cell.id, sourceOf(cell), this.#view.runs.version]);
   }
@@ -32,7 +37,7 @@ export class Plans {
   /** Only Python knows, but a reader who goes in order should not have to wait for it. */
   mayNeedMore(cell) {
     const { panel, runs } = this.#view;
-    if (!this.mayAdd || this.#refused === this.#situationOf(cell)) return false;
+    if (!this.mayAdd || this.#isAmbiguous([cell.id]) || this.#refused === this.#situationOf(cell)) return false;
     const cells = codeCells(panel.model);
     const above = cells.slice(0, cells.indexOf(cell));
     const isSent = ({ id, executionState }) => executionState === "running" && !this.#queue.waiting.includes(id);
@@ -46,7 +51,7 @@ export class Plans {
     await this.#view.panel.sessionContext.ready;
     const plan = await askPlanner(this.#view, "catch_up", id).catch(() => DROPPED);
     if (plan === DROPPED) return plan;
-    if (!plan?.problem) return plan?.cells ?? [id];
+    if (!plan?.problem) return plan?.cells && !this.#isAmbiguous(plan.cells) ? plan.cells : [id];
     if (!cell.isDisposed) this.#refused = this.#situationOf(cell);
     return refused(`${plan.problem} ${AGAIN}`, plan.culprit);
   }
@@ -57,10 +62,11 @@ export class Plans {
     const { model, sessionContext } = view.panel;
     await sessionContext.ready;
     if (sessionContext.hasNoKernel) await sessionContext.changeKernel({ name: model.defaultKernelName });
-    if (!isPressed && !this.mayAdd) return [id];
+    if ((!isPressed && !this.mayAdd) || this.#isAmbiguous([id])) return [id];
     const plan = await askPlanner(view, isPressed ? "plan" : "plan_unasked", id).catch(() => DROPPED);
     if (!plan?.cells) return plan ?? NO_PLAN;
     if (plan.problem) return refused(plan.problem, plan.culprit);
+    if (this.#isAmbiguous(plan.cells)) return NO_PLAN;
     if (!signal.aborted) await askPlanner(view, "stop_servers", plan.cells);
     return plan.cells;
   }

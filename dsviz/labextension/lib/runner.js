@@ -1,6 +1,6 @@
 // Passes a notebook's runs through its queue, and shows on their cells what becomes of them.
 
-import { cellById, hasFailed, hasSeveralSelected, sourceOf } from "./cells.js";
+import { cellById, hasFailed, hasSeveralSelected, isSharedId, sourceOf } from "./cells.js";
 import { interceptExecution, withoutScrollingAway } from "./internals.js";
 import { Plans } from "./plans.js";
 import { showBox } from "./scrolling.js";
@@ -51,6 +51,11 @@ export class Runner {
     return [...this.#adding].some(({ id }) => this.#cell(id));
   }
 
+  // A shared id does not say which of its cells is waiting.
+  get #waiting() {
+    return this.#queue.waiting.filter((id) => !isSharedId(this.#view.panel.model, id));
+  }
+
   /** Whether going on from this cell has to wait, because it could give away an answer. */
   holdsBack(cell) {
     return this.isAdding && (cell?.model.type === "markdown" ? cell.rendered : Boolean(cell?.outputHidden) && this.#view.folds.has(cell));
@@ -58,13 +63,13 @@ export class Runner {
 
   /** Say why a key has done nothing, on the bar that is probably nearest. */
   explainWait() {
-    const ids = [...[...this.#adding].map(({ id }) => id), ...this.#queue.waiting];
+    const ids = [...[...this.#adding].map(({ id }) => id), ...this.#waiting];
     this.#view.barOf(ids.map((id) => this.#cell(id)).findLast(Boolean)).showWait();
   }
 
   /** A moved cell is a new widget, which does not know that it is waiting. */
   markWaiting() {
-    for (const cell of this.#queue.waiting.map((id) => this.#cell(id))) if (cell) cell.model.executionState = "running";
+    for (const cell of this.#waiting.map((id) => this.#cell(id))) if (cell) cell.model.executionState = "running";
   }
 
   /** Call `command()`, which runs the selected cells. */
@@ -77,9 +82,10 @@ export class Runner {
   /** Jupyter wants to execute a cell. Resolves to the kernel's reply, or to nothing if it was not sent. */
   request(cell, execute, isAlone) {
     const { id } = cell.model;
-    const mayNeedMore = () => isAlone && this.#plans.mayNeedMore(this.#cell(id).model);
+    const find = this.#finderOf(cell);
+    const mayNeedMore = () => isAlone && this.#plans.mayNeedMore(find().model);
     if (!sourceOf(cell.model).trim() || (this.#queue.isEmpty && !mayNeedMore())) return execute(cell);
-    const origin = { targetId: id };
+    const origin = { targetId: id, find };
     origin.ended = new Promise((resolve) => {
       let reply;
       const start = (target) => (reply = execute(target));
@@ -92,7 +98,7 @@ export class Runner {
           if (chosen.length === 1) this.#adding.delete(run);
           return chosen;
         },
-        execute: async (one) => (one === id && !this.#adding.has(run) ? (await start(this.#cell(id)))?.content : this.#execute(one, origin, start)),
+        execute: async (one) => (one === id && !this.#adding.has(run) ? (await start(find()))?.content : this.#execute(one, origin, start)),
         onProgress: (...step) => {
           this.#adding.add(run);
           this.#view.barOf(this.#cell(id)).showProgress(...step);
@@ -100,10 +106,10 @@ export class Runner {
         onEnd: (problem) => {
           resolve(reply);
           this.#adding.delete(run);
-          const target = this.#cell(id);
+          const target = find();
           if (target && !reply && !this.#queue.waiting.includes(id)) target.model.executionState = "idle";
           if (target && problem && !problem.isOwn && !problem.isSkip) this.#view.reader.stayAt(target);
-          this.report(id, problem);
+          if (target) this.#view.barOf(target).finish(problem);
         },
       };
       cell.model.executionState = "running";
@@ -116,7 +122,8 @@ export class Runner {
   resume(cell, isPressed) {
     const { id } = cell.model;
     interceptExecution(cell, onExecute);
-    const origin = { targetId: id };
+    const find = this.#finderOf(cell);
+    const origin = { targetId: id, find };
     origin.ended = new Promise((resolve) => {
       let isSent = false;
       this.#queue.add({
@@ -127,10 +134,10 @@ export class Runner {
           isSent = one === id;
           return this.#execute(one, origin);
         },
-        onProgress: (...step) => this.#view.barOf(this.#cell(id)).showProgress(...step),
+        onProgress: (...step) => this.#view.barOf(find()).showProgress(...step),
         onEnd: (problem) => {
           resolve(problem);
-          if (!isSent && this.#cell(id)) this.#cell(id).model.executionState = "idle";
+          if (!isSent && find()) find().model.executionState = "idle";
         },
       });
     });
@@ -148,6 +155,13 @@ export class Runner {
     return cell?.model.type === "code" ? cell : undefined;
   }
 
+  /** Return a function that finds a cell later: by its id, which survives a move, unless that is shared. */
+  #finderOf(cell) {
+    const { id } = cell.model;
+    if (!isSharedId(this.#view.panel.model, id)) return () => this.#cell(id);
+    return () => (cell.isDisposed ? undefined : cell);
+  }
+
   // A new kernel takes a while to answer, and lacks every name.
   #noteFreshKernel(run) {
     const bar = this.#view.barOf(this.#cell(run.id));
@@ -156,9 +170,9 @@ export class Runner {
   }
 
   /** Go back from a cell whose prompt has closed, unless another is open, or the learner has moved on. */
-  #returnFrom(cell, { targetId, selected, ended }) {
+  #returnFrom(cell, { find, selected, ended }) {
     const { panel, reader } = this.#view;
-    const target = this.#cell(targetId);
+    const target = find();
     if (!target || panel.content.activeCell !== cell || panel.node.querySelector(".jp-Stdin")) return;
     reader.returnTo(target, selected.isDisposed ? target : selected, ended);
   }
@@ -170,7 +184,7 @@ export class Runner {
   async #execute(id, origin, startTarget) {
     const { targetId } = origin;
     const { content } = this.#view.panel;
-    const cell = this.#cell(id);
+    const cell = id === targetId ? origin.find() : this.#cell(id);
     const records = recordsOf(cell);
     // The learner has not asked for the result of a cell above.
     const staysFolded = id !== targetId && cell.outputHidden;
