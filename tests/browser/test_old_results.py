@@ -41,6 +41,45 @@ def test_a_saved_verdict_says_when_its_code_has_been_edited(tab, is_older):
         expect(learner.tab.cell(id)).to_contain_text(EARLIER, timeout=SOON)
 
 
+def test_an_untrusted_lab_warns_of_an_old_verdict_without_a_button(tab):
+    learner = second_day(tab)
+    learner.tab.leave()
+    saved, markup = learner.tab.read(), "<img class='planted' src='' onerror='window.ran = true'>"
+    next(cell for cell in saved.cells if cell.id == "send").source = f"# {markup}\nBasicClient = 0"
+    learner.tab.write(saved, trusted=False)
+    learner.tab.open()
+    learner = Learner(learner.tab)
+    warning = learner.cell("check-send").locator(".ds-saved")
+    expect(warning).to_contain_text(EARLIER, timeout=SOON)
+    expect(learner.cell("check-reply")).to_contain_text("Step 1 of 8 passed")
+    assert learner.page.locator(".ds-saved").count() == 1  # the first verdict is up to date
+    assert warning.locator("button").count() == learner.page.locator(".planted").count() == 0
+    assert learner.page.evaluate("window.ran") is None
+    learner.reach(warning)
+    assert learner.ran == []
+    learner.press("Shift+Enter")
+    assert learner.ran == ["check-send"]
+    expect(warning).to_have_count(0)
+
+
+def test_an_untrusted_lab_warns_of_an_edit_after_a_new_verdict(tab):
+    learner = second_day(tab)
+    learner.tab.leave()
+    saved = learner.tab.read()
+    saved.cells[0].source += "\n\nEdited elsewhere."
+    learner.tab.write(saved, trusted=False)
+    learner.tab.open()
+    learner = Learner(learner.tab)
+    learner.tab.run("set-up", "given", "reply", "check-reply")
+    learner.look()
+    assert learner.page.locator(".ds-saved").count() == 0
+    learner.reach(learner.cell("reply").locator(".cm-line").first, (0.9, 0.5))
+    learner.page.keyboard.type("  # edited")
+    warning = learner.cell("check-reply").locator(".ds-saved")
+    expect(warning).to_contain_text(EARLIER, timeout=SOON)
+    assert warning.locator("button").count() == 0
+
+
 def test_a_check_runs_right_after_its_step_in_a_new_kernel(tab):
     learner = second_day(tab)
     learner.tab.edit("reply", shipped(f"labs/{LAB}").cells[5].source)

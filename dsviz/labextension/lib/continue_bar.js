@@ -4,13 +4,15 @@ import { cellById } from "./cells.js";
 import { DROPPED } from "./problems.js";
 import { showBox, stopFollowing } from "./scrolling.js";
 
+const EARLIER = "This result is for your earlier code.";
 const REASONS = {
   new: ["Not run yet.", "Continue makes this live, by running this cell and the cells that it needs."],
   empty: ["Not run yet.", "Continue runs this cell and the cells that it needs."],
   saved: ["Saved view.", "Continue makes it live, by running this cell and the cells that it needs."],
   player: ["Saved view.", "Continue runs this cell and the cells that it needs. The player starts afresh, without your faults or settings."],
   undefined: ["A cell above may not have run yet.", "Continue runs the cells that this one needs, and then this one."],
-  edited: ["This result is for your earlier code.", "You have edited a cell that this check needs. Continue checks your current code."],
+  edited: [EARLIER, "You have edited a cell that this check needs. Continue checks your current code."],
+  editedUntrusted: [EARLIER, "You have edited a cell that this check needs. Run the cells above, and then this one."],
   folded: ["", ""],
   foldedPlayer: ["", ""],
 };
@@ -50,10 +52,10 @@ export class ContinueBar {
   constructor(view, cell) {
     this.#view = view;
     this.#cell = cell;
-    this.#node.append(this.#button, this.#text);
+    this.#node.append(this.#text);
     cell.outputArea.node.addEventListener("input", ({ target }) => (target.dataset.edited = ""));
     cell.outputArea.node.addEventListener("dsviz:offline", (event) => {
-      if (!this.#reason) return;
+      if (!this.#reason || !this.#hasButton) return;
       event.preventDefault();
       if (!this.#progress) this.#say("Click Continue first.", "A saved view cannot respond to that.", true);
     });
@@ -62,6 +64,11 @@ export class ContinueBar {
 
   get isShown() {
     return Boolean(this.#reason);
+  }
+
+  // Continue would run other cells, which an untrusted notebook must not offer.
+  get #hasButton() {
+    return this.#reason !== "editedUntrusted";
   }
 
   // Advice about another cell is out of date as soon as anything runs.
@@ -111,6 +118,8 @@ export class ContinueBar {
   #draw() {
     const [cell, problem] = [this.#cell, this.#problem];
     if (!this.#reason && !this.#progress && !problem) return this.#node.remove();
+    if (!this.#hasButton) this.#button.remove();
+    else if (!this.#button.parentNode) this.#node.prepend(this.#button);
     this.#button.textContent = (!problem && FOLDED[this.#reason]) || "Continue";
     this.#button.disabled = Boolean(this.#progress);
     if (this.#progress) this.#say(this.#progress, this.#isWaitedFor ? WAIT : "", this.#isWaitedFor);
@@ -121,7 +130,7 @@ export class ContinueBar {
     } else if (this.#draft) {
       this.#say(REASONS[this.#reason][0], `Continue would test ${this.#draft.name}, which is not the step's own cell.`, true);
       this.#offer("Show that cell", () => this.#goTo(this.#draft.cell));
-    } else this.#say(...REASONS[this.#reason], this.#reason === "edited");
+    } else this.#say(...REASONS[this.#reason], REASONS[this.#reason][0] === EARLIER);
     // Moving the bar would take the focus from it.
     if (this.#progress && this.#node.isConnected) return undefined;
     if (cell.outputHidden) return cell.node.querySelector(".jp-Cell-inputWrapper")?.after(this.#node);

@@ -121,11 +121,12 @@ export class CourseView {
     return !this.runs.isUpToDate(result.model) || above.some(({ model }) => this.runs.versionOf(model) > this.runs.versionOf(result.model));
   }
 
-  /** Why a cell has a bar with a button, if it has. */
+  /** Why a cell has a bar, if it has. */
   #reasonOf(cell, above, isTrusted) {
     if (cell.outputHidden) return this.folds.has(cell) ? (outputsOf(cell.model).some(isPlayer) ? "foldedPlayer" : "folded") : undefined;
-    if (!isTrusted || !cell.model.trusted) return undefined;
-    return this.#checks.isStale(cell) ? "edited" : this.#savedViews.reasonOf(cell.model, above, this.runs.hasRun(cell.model));
+    const isStale = this.#checks.isStale(cell);
+    if (!isTrusted || !cell.model.trusted) return isStale ? "editedUntrusted" : undefined;
+    return isStale ? "edited" : this.#savedViews.reasonOf(cell.model, above, this.runs.hasRun(cell.model));
   }
 
   #drawPrompt({ model, node }) {

@@ -2,7 +2,7 @@
 
 import { OURS } from "./focus.js";
 
-const SCOPE = `.jp-OutputArea-output:has(${OURS}), .ds-saved, .ds-cover, .ds-last-place`;
+const SCOPE = `.jp-OutputArea-output:has(${OURS}), .ds-saved:has(button), .ds-cover, .ds-last-place`;
 const OTHER_KEYS = ["ctrlKey", "metaKey", "altKey"];
 
 let lastKey;

@@ -17,6 +17,7 @@ export class LabChecks {
   #replies = { needs_of_checks: {}, drafts_of_checks: {} }; // each by the check's id
   #questions = {};
   #edits = new Map(); // by the check's id: the cells that were edited after its verdict
+  #isTrusted = false;
 
   constructor(view, onChange) {
     this.#view = view;
@@ -27,7 +28,9 @@ export class LabChecks {
     const needed = this.#replies.needs_of_checks[model.id] ?? [];
     const cells = codeCells(this.#view.panel.model);
     // A new kernel has not seen the code that was checked, and a half-typed answer may define nothing.
-    const isOwnStep = (cell) => !this.#view.runs.hasRun(model) && cell.getMetadata("nbgrader")?.solution && cells.slice(cells.indexOf(cell)).find(isCheck) === model;
+    // In an untrusted notebook, Python is not asked at all.
+    const isUnsure = !this.#isTrusted || !this.#view.runs.hasRun(model);
+    const isOwnStep = (cell) => isUnsure && cell.getMetadata("nbgrader")?.solution && cells.slice(cells.indexOf(cell)).find(isCheck) === model;
     return Boolean(this.#edits.get(model.id)?.some((cell) => needed.includes(cell.id) || isOwnStep(cell)));
   }
 
@@ -42,6 +45,7 @@ export class LabChecks {
   update(isTrusted) {
     const { panel: { content, model, sessionContext }, runs } = this.#view;
     if (!isLab(model)) return;
+    this.#isTrusted = isTrusted;
     const cells = codeCells(model);
     const checks = cells.filter(isCheck);
     const editsSince = editsIn(model);
