@@ -142,3 +142,26 @@ def test_a_file_that_has_changed_elsewhere_is_saved_only_on_request(tab):
     learner.page.get_by_role("button", name="Overwrite").click()
     expect(notice).to_have_count(0)
     assert "saved in another tab" not in learner.tab.file.read_text(encoding="utf-8")
+
+
+def test_an_automatic_save_waits_until_typing_has_paused(tab):
+    notebook, cells = solved_lab()
+    cells[6].source = f"import time; time.sleep(2)\n{cells[6].source}"  # it ends during the typing
+    learner, comment = Learner(tab(notebook)), "  # typed while the verdict is waiting to be saved"
+    learner.tab.run("set-up", "given", "reply")
+    learner.select("check-reply")
+    learner.tab.js(
+        """window.saves = 0;
+        context.saveState.connect((_, stage) => (saves += stage === "started"));"""
+    )
+    learner.page.keyboard.press("Control+Enter")
+    learner.page.keyboard.press("ArrowUp")
+    learner.page.keyboard.press("Enter")
+    for _ in range(600):
+        if "Step 1 of 8 passed" in learner.cell("check-reply").inner_text():
+            break
+        learner.page.keyboard.type(" ", delay=100)
+    learner.page.keyboard.type(comment, delay=100)
+    assert learner.page.evaluate("saves") == 0
+    learner.tab.wait_for_file(comment)
+    learner.tab.wait_for_file("Step 1 of 8 passed")

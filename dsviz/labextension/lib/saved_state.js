@@ -10,7 +10,13 @@ const GRADES = /^\s*[%!].*\bdsviz grade\b/m;
 const TRACKED = "_dsviz_tracked"; // marks a state whose every change was saved
 const BOOKMARK = "dsviz_bookmark";
 const SAVE_DELAY_MS = 1000;
+const TYPING_PAUSE_MS = 3000;
 const SHARED_SAVE_TRIES = 6;
+
+// A formatter that runs on save writes back the text as it was, without what has been typed since.
+let typedAt = -Infinity;
+addEventListener("keydown", ({ target }) => target.closest?.(".cm-editor") && (typedAt = performance.now()), true);
+const isTyping = () => performance.now() - typedAt < TYPING_PAUSE_MS;
 
 const idsIn = (value) => [...JSON.stringify(value ?? null).matchAll(REFERENCE)].map((found) => found[1]);
 
@@ -189,7 +195,7 @@ export class SavedState {
   #saveAfter(delay) {
     if (this.#context.model.collaborative) return; // its server saves each change, and ours would race with that
     clearTimeout(this.#saveTimer);
-    this.#saveTimer = setTimeout(() => (this.#isGrading ? this.#saveAfter(SAVE_DELAY_MS) : this.#saveUnasked()), delay);
+    this.#saveTimer = setTimeout(() => (this.#isGrading || isTyping() ? this.#saveAfter(SAVE_DELAY_MS) : this.#saveUnasked()), delay);
   }
 
   // The learner's next key would answer a dialog. After a failure, the notebook stays marked as changed.
