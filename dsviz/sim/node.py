@@ -204,6 +204,9 @@ class Client(Node):
     think: float = 0.0
     #: A timeout that would fall between these two times is put off until the second.
     _listens: tuple[float, float] | None = None
+    #: The ids of the messages with which `ask_again` has repeated the pending request. The
+    #: two underscores keep it apart from a subclass's own `_retries`.
+    __retries: frozenset[int] = frozenset()
 
     shows = ("doing",)
 
@@ -236,11 +239,11 @@ class Client(Node):
         """Ask node `to` for the pending operation, with further fields; nothing if there is none.
 
         The id of the first message stays the operation's `request`: send it along where the node
-        has to recognise what it has been asked before.
+        has to recognise what it has been asked before. A reply to any attempt ends the operation.
         """
         op = self.pending
         if op is not None:
-            self.send(to, op.f, **self.request_fields(op) | more)
+            self.__retries |= {self._post(to, op.f, self.request_fields(op) | more, None)}
 
     def answer(self, status: str, result: Any = None) -> None:
         """End the pending operation as ``ok``, ``fail`` or ``info``, with what it returned."""
@@ -281,12 +284,12 @@ class Client(Node):
 
     def on_ok(self, msg: Message) -> None:
         """The node says that the operation took effect."""
-        if msg.re == self._request:
+        if msg.re == self._request or msg.re in self.__retries:
             self._end("ok", getattr(msg, "value", None))
 
     def on_fail(self, msg: Message) -> None:
         """The node says that the operation definitely did not take effect."""
-        if msg.re == self._request:
+        if msg.re == self._request or msg.re in self.__retries:
             self._end("fail", getattr(msg, "reason", None))
 
     def _end(self, status: str, result: Any) -> None:
@@ -294,6 +297,8 @@ class Client(Node):
         assert op is not None
         self.cancel_timer("timeout")
         self._request = None
+        if self.__retries:
+            del self.__retries
         self._kernel.effect(self._slot, status, {"op": self._number, "result": result})
         self.doing = _outcome(op, status, result)
         self.operation_ended(op, status, result)

@@ -60,7 +60,8 @@ class Customer(Client):
             if self.pending.f == "read":
                 self.answer("info")
             else:
-                self.ask_again(self.shop)
+                # Not `ask_again`, which accepts "ok": an order must be answered with "stored".
+                self.send(self.shop, self.pending.f, **self.request_fields(self.pending))
                 self.set_timer("again", 40, turn=turn)
 
     def on_stored(self, msg: Message) -> None:
