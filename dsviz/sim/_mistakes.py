@@ -31,6 +31,10 @@ _ASYNCIO = (
     "asyncio does not work in a node. In a design problem, use `await self.sleep(ms)` and "
     "`self.spawn`, start several calls before you await them, or share one future instead of a lock"
 )
+_HIDDEN_LOG = (
+    "this node keeps its own data in self.log, which hides the method of that name, so write "
+    "Node.log(self, text) to add a note to the trace"
+)
 _QUIT = "the debugger was ended; remove breakpoint() or pdb.set_trace() from your code"
 
 
@@ -109,6 +113,8 @@ def describe(error: BaseException) -> str:
             text = f"too many positional arguments; {_FIELDS}"
         elif text.startswith("tuple indices must be"):
             text = _subscripted_message(error) or text
+        elif text.endswith("object is not callable") and _calls_own_log(error):
+            text += f"; {_HIDDEN_LOG}"
     elif type(error).__name__ == "BdbQuit":  # bdb is slow to import
         text = _QUIT
     elif isinstance(error, EOFError | OSError | NotImplementedError):  # depends on the frontend
@@ -125,3 +131,10 @@ def _subscripted_message(error: BaseException) -> str | None:
             if isinstance(frame.f_locals.get(name), Message):
                 return f"a message is not a dictionary; write {name}.{field}"
     return None
+
+
+def _calls_own_log(error: BaseException) -> bool:
+    """Whether the line that failed calls ``self.log``, and that is not a function."""
+    frame, number = list(traceback.walk_tb(error.__traceback__))[-1]
+    log = getattr(frame.f_locals.get("self"), "log", print)
+    return not callable(log) and "self.log(" in linecache.getline(frame.f_code.co_filename, number)

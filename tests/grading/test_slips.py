@@ -128,3 +128,21 @@ def test_a_mistake_has_one_name_although_it_also_causes_an_exception():
     assert _failure(submission.lab, "", failed).note == f"This breaks rule 1: “{shown.label}”."
     assert (shown.check, player._view["notice"]) == (failed.verdict.check, "")
     assert "has no on_ok" in player.trace.select("crash")[0].data
+
+
+def test_logging_in_a_node_that_keeps_its_own_log_is_explained_and_the_advice_works():
+    line = "        self.voted_for = self.name\n"
+    submission, check, _ = with_slip("11-consensus", line, f'{line}        self.log("here")\n')
+    assert "write Node.log(self, text)" in checked(submission, check).report.violation
+    assert "write Node.log(self, text)" in mark(submission, check).report.violation
+    advised = f'{line}        Node.log(self, "here")\n'
+    submission, check, _ = with_slip("11-consensus", line, advised)
+    assert checked(submission, check).report is mark(submission, check).report is None
+
+
+def test_calling_another_list_gets_no_advice_about_the_log():
+    line = "        self.voted_for = self.name\n"
+    submission, check, _ = with_slip("11-consensus", line, f"{line}        self.log[:]()\n")
+    violation = checked(submission, check).report.violation
+    assert "not callable" in violation
+    assert "Node.log" not in violation
