@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from dsviz.check._unseen import no_attribute, unless_unseen
 from dsviz.check.verdict import Verdict
 from dsviz.check.words import shown
 from dsviz.trace import Trace
@@ -34,9 +35,10 @@ class Conserved:
                 return self._violated(held, row[0])
         if held and self._sum(held) != self.total:
             return self._violated(held, trace.duration)
-        return Verdict(
+        verdict = Verdict(
             self.name, "ok", f"The total {self.attribute} across all nodes is {self.total:g}."
         )
+        return unless_unseen(verdict, no_attribute(trace, self.attribute))
 
     def _rows(self, trace: Trace) -> list[tuple]:
         return [row for row in trace.rows if row[2] == "state" and self.attribute in row[5]]
@@ -84,4 +86,7 @@ class Prefix:
                     return Verdict(self.name, "violated", sentence, time, (by[1], seq))
             if len(mine) > len(longest):
                 longest, by = mine, (node, seq)
-        return Verdict(self.name, "ok", f"All nodes agree on the order of {len(longest)} entries.")
+        sentence = f"All nodes agree on the order of {len(longest)} entries."
+        empty = "" if longest else f"Every node's {self.attribute!r} stayed empty."
+        verdict = Verdict(self.name, "ok", sentence, _untested=empty)
+        return unless_unseen(verdict, no_attribute(trace, self.attribute))

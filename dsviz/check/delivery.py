@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
+from dsviz.check._unseen import no_attribute, no_message, no_operation, unless_unseen
 from dsviz.check.model import freeze
 from dsviz.check.verdict import Verdict
 from dsviz.check.words import named, shown
@@ -72,6 +73,7 @@ def operations(*names: str) -> Items:
                 found.append(Item(key, freeze(value), at[0], at[1], end is not None))
         return found
 
+    items._unseen = lambda trace: no_operation(trace, *names)
     return items
 
 
@@ -94,6 +96,7 @@ def messages(
             for one in (getattr(m, value) if batch else (getattr(m, value),))
         ]
 
+    items._unseen = lambda trace: no_message(trace, kind, to)
     return items
 
 
@@ -116,6 +119,7 @@ def shown_by(node: str, attribute: str) -> Items:
             before = now
         return found
 
+    items._unseen = lambda trace: no_attribute(trace, attribute, node=node)
     return items
 
 
@@ -155,9 +159,11 @@ class Delivery:
         found = sorted(self._problems(trace, sent, seen), key=lambda problem: problem[0])
         problems = [problem for problem in found if problem[1] in self.forbids]
         if not problems:
-            return Verdict(
-                self.name, "ok", f"{len(sent):,} items were sent and {len(seen):,} took effect."
-            )
+            sentence = f"{len(sent):,} items were sent and {len(seen):,} took effect."
+            verdict = Verdict(self.name, "ok", sentence, _untested="" if seen else sentence)
+            sources = (one for one in (self.sent, self.seen) if hasattr(one, "_unseen"))
+            unseen = " ".join(filter(None, (one._unseen(trace) for one in sources)))
+            return unless_unseen(verdict, unseen)
         time, kind, sentence, events = problems[0]
         others = Counter(problem[1] for problem in problems)
         more = ", ".join(f"{count:,} {what}" for what, count in others.items())

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
+from dsviz.check._unseen import no_attribute, unless_unseen
 from dsviz.check.verdict import Verdict
 from dsviz.trace import Trace
 
@@ -47,9 +48,10 @@ class OneLeader:
                 )
                 tag = f"two leaders in {self.term} {term}"
                 return Verdict(self.name, "violated", sentence, time, (since, seq), tag=tag)
-        return Verdict(
-            self.name, "ok", f"No {self.term} had more than one leader ({len(led)} had a leader)."
-        )
+        sentence = f"No {self.term} had more than one leader ({len(led)} had a leader)."
+        leaderless = "" if led else f"No node's {self.state!r} was ever {self.leader!r}."
+        verdict = Verdict(self.name, "ok", sentence, _untested=leaderless)
+        return unless_unseen(verdict, no_attribute(trace, self.state, self.term))
 
 
 #: Election safety as Raft has it.

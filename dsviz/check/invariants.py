@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+from dsviz.check._unseen import no_attribute, no_message, no_operation, unless_unseen
 from dsviz.check.measures import events_of, stale_reads
 from dsviz.check.verdict import Verdict
 from dsviz.errors import listed
@@ -21,7 +22,9 @@ def fresh_reads(trace: Trace) -> Verdict:
     name = "reads are fresh"
     pairs = sorted(stale_reads(trace.history()), key=lambda pair: pair[0].returned or 0)
     if not pairs:
-        return Verdict(name, "ok", "Every read returned the latest completed write or a newer one.")
+        sentence = "Every read returned the latest completed write or a newer one."
+        unseen = no_operation(trace, "read") or no_operation(trace, "write")
+        return Verdict(name, "ok", sentence, _untested=unseen)
     read, write = pairs[0]
     more = f" ({len(pairs)} reads were stale in total.)" if len(pairs) > 1 else ""
     got = "nothing" if read.result is None else f"{read.result}"
@@ -56,7 +59,8 @@ class NeverDecreases:
                 )
                 return Verdict(self.name, "violated", sentence, time, (earlier.id, seq))
             last[place] = (value, msg)
-        return Verdict(self.name, "ok", f"No node sent an older {self.field} after a newer one.")
+        verdict = Verdict(self.name, "ok", f"No node sent an older {self.field} after a newer one.")
+        return unless_unseen(verdict, no_message(trace, self.kind))
 
     def _in_sending_order(self, trace: Trace) -> list[tuple]:
         rows = [r for r in trace.rows if isinstance(r[5], Message) and r[5].kind == self.kind]
@@ -85,7 +89,10 @@ class Agree:
                 down.discard(node)
         live = {node: value for node, (value, _) in shown.items() if node not in down}
         if all(value == next(iter(live.values())) for value in live.values()):
-            return Verdict(self.name, "ok", f"{listed(live)} agree at the end of the run.")
+            sentence = f"{listed(live)} agree at the end of the run."
+            few = f"Fewer than two running nodes of the role {self.role!r} show {self.shown!r}."
+            verdict = Verdict(self.name, "ok", sentence, _untested=few if len(live) < 2 else "")
+            return unless_unseen(verdict, no_attribute(trace, self.shown, role=self.role))
         holds = "; ".join(f"{node} has {_short(value)}" for node, value in live.items())
         events = tuple(seq for node, (_, seq) in shown.items() if node in live)
         sentence = f"The nodes disagree at the end of the run: {holds}."

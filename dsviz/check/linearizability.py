@@ -28,6 +28,7 @@ __all__ = ["Budget", "Judged", "judged", "linearizable", "refuting_window"]
 NAME = "linearizable"
 _USUAL = Budget()
 _MOST_KEYS = 16
+_NO_OPERATIONS = "It checks the operations of a Client, and there were none."
 
 Judgeable = Trace | History | Iterable[Operation]
 
@@ -49,7 +50,8 @@ def linearizable(
     refuted = race.first_refuted()
     if refuted is None:
         status = "undecided" if race.undecided else "ok"
-        return Verdict(NAME, status, _gave_up(race) if race.undecided else _fits(ops))
+        sentence = _gave_up(race) if race.undecided else _fits(ops)
+        return Verdict(NAME, status, sentence, _untested="" if ops else _NO_OPERATIONS)
     key, end = refuted
     tasks = race.objects[key]
     at = next(task.op.return_ms for task in tasks if task.returned == end)

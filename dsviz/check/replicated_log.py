@@ -19,8 +19,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
+from dsviz.check._unseen import no_attribute, unless_unseen
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.trace import Trace
+
+_NO_COMMIT = "No entry was ever committed."
 
 
 @dataclass(slots=True)
@@ -109,7 +112,9 @@ def log_matching(trace: Trace) -> Verdict:
                     f"are from different terms ({term} and {_term(previous)})."
                 )
                 return Verdict(name, "violated", sentence, step.time, (seq, step.seq), tag=tag)
-    return Verdict(name, "ok", "Entries with the same index and term match in every log.")
+    sentence = "Entries with the same index and term match in every log."
+    verdict = Verdict(name, "ok", sentence, _untested="" if seen else "Every log stayed empty.")
+    return unless_unseen(verdict, no_attribute(trace, "tail"))
 
 
 @labeled("servers apply the same entries")
@@ -127,7 +132,9 @@ def state_machine_safety(trace: Trace) -> Verdict:
             if other != entry:
                 sentence = f"{node} applied {_told(other)}, but {step.node} applied {_told(entry)}."
                 return Verdict(name, "violated", sentence, step.time, (seq, step.seq), tag=tag)
-    return Verdict(name, "ok", f"All servers agree on the {len(applied)} applied entries.")
+    sentence = f"All servers agree on the {len(applied)} applied entries."
+    verdict = Verdict(name, "ok", sentence, _untested="" if applied else _NO_COMMIT)
+    return unless_unseen(verdict, no_attribute(trace, "tail", "commit"))
 
 
 @labeled("leaders have every committed entry")
@@ -151,7 +158,10 @@ def leader_completeness(trace: Trace) -> Verdict:
             for index, (earlier, entry, _) in committed.items():
                 if earlier < term and log.get(index, entry if index <= last else None) != entry:
                     return _incomplete(name, step, term, log.get(index), committed[index])
-    return Verdict(name, "ok", f"All {len(elected)} leaders had every committed entry.")
+    sentence = f"All {len(elected)} leaders had every committed entry."
+    idle = "No server's 'state' was ever 'leader'." if committed else _NO_COMMIT
+    verdict = Verdict(name, "ok", sentence, _untested="" if committed and elected else idle)
+    return unless_unseen(verdict, no_attribute(trace, "tail", "commit", "term", "state"))
 
 
 def _incomplete(
@@ -182,7 +192,8 @@ def commit_never_decreases(trace: Trace) -> Verdict:
                 tag = "commit index went back"
                 return Verdict(name, "violated", sentence, time, (before, seq), tag=tag)
             last[node] = (data["commit"], seq)
-    return Verdict(name, "ok", "No running server's commit index decreased.")
+    verdict = Verdict(name, "ok", "No running server's commit index decreased.")
+    return unless_unseen(verdict, no_attribute(trace, "commit"))
 
 
 def _told(entry: str) -> str:

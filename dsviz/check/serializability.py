@@ -13,6 +13,7 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 
 from dsviz._interrupts import deferred_interrupt
+from dsviz.check._unseen import no_message, unless_unseen
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
@@ -150,7 +151,8 @@ def check_transactions(history: Sequence[Transaction]) -> Verdict:
         sentence = f"No serial order fits: {', and '.join(map(str, cycle))}."
         return Verdict("serializable", "violated", sentence, at, tag="not serializable")
     if len(committed) < 2:
-        return Verdict("serializable", "ok", "At most one transaction committed.")
+        sentence = "At most one transaction committed."
+        return Verdict("serializable", "ok", sentence, _untested=sentence)
     order = _serial_order(committed, edges) or []
     shown = ", then ".join(order[:6]) + (", and so on" if len(order) > 6 else "")
     return Verdict("serializable", "ok", f"The result is that of running {shown}.")
@@ -196,4 +198,9 @@ def transactions(trace: Trace) -> list[Transaction]:
 
 def serializable(trace: Trace) -> Verdict:
     """Check a run whose nodes use the messages that `transactions` describes."""
-    return check_transactions(transactions(trace))
+    found = transactions(trace)
+    verdict = check_transactions(found)
+    if not verdict.ok:
+        return verdict
+    no_id = "" if found else "No request has the field 'txn'."
+    return unless_unseen(verdict, no_message(trace, "commit") or no_id)

@@ -158,7 +158,9 @@ def _judge(name: str, run: Trace | History, order: Order | None, source: Source)
             kept = [d for d in duties.get(place, ()) if not writes.older(d.write, duty.write)]
             duties[place] = [*kept, duty]
     reads = sum(op.f in _READS and op.status == "ok" for op in history)
-    return Verdict(name, "ok", f"None of the {reads:,} reads violated this guarantee.")
+    unread = "" if reads else "No “read” or “get” operation succeeded."
+    sentence = f"None of the {reads:,} reads violated this guarantee."
+    return Verdict(name, "ok", sentence, _untested=unread)
 
 
 def _by_return(history: History) -> list[Operation]:

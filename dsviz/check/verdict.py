@@ -38,6 +38,8 @@ class Verdict:
     _final: bool = field(default=False, repr=False, compare=False)
     #: It is undecided because the check has worked out that a real system would not have failed.
     _model_limit: bool = field(default=False, repr=False, compare=False)
+    #: Why the run gave it nothing to check. A search does not count it as decided, even if ``ok``.
+    _untested: str = field(default="", repr=False, compare=False)
 
     @property
     def title(self) -> str:

@@ -57,10 +57,11 @@ X = [("x", value) for value in range(4)]
 def test_each_fate_is_seen(sent, seen, kinds):
     trace = run(sent, seen)
     assert {kind for kind, count in CHECK.counts(trace).items() if count} == kinds
+    otherwise = "ok" if sent else "undecided"
     for kind in KINDS:
         only = Delivery(operations("send"), shown_by("c", "done"), (kind,))
-        assert only(trace).status == ("violated" if kind in kinds else "ok")
-    assert CHECK(trace).ok == (not kinds)
+        assert only(trace).status == ("violated" if kind in kinds else otherwise)
+    assert CHECK(trace).status == ("violated" if kinds else otherwise)
 
 
 def test_the_sentence_names_the_item_and_the_events():
