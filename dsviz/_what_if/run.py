@@ -14,6 +14,7 @@ from dsviz._what_if.effects import effects_of
 from dsviz._what_if.limits import lifted, meets
 from dsviz._what_if.notes import Limit, notes_of
 from dsviz._what_if.words import Words, ms
+from dsviz.check._evidence import verdict_of
 from dsviz.check._outages import still_down, unhealed
 from dsviz.check.verdict import Verdict
 from dsviz.sim._settling import settled
@@ -157,7 +158,7 @@ class WhatIf:
         """What the player's checks say. Raises what a check raises."""
         if self.is_changed:
             return self.findings[: len(self.checks)]
-        return [check(self.trace) for check in self.checks]
+        return [verdict_of(check, self.trace) for check in self.checks]
 
     @cached_property
     def findings(self) -> list[Any]:

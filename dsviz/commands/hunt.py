@@ -79,7 +79,7 @@ def _plain(target: Target, result: Found | NotFound) -> dict[str, Any]:
         "raised": list(result.raised),
     }
     if not isinstance(result, Found):
-        return about
+        return about | {"sentence": str(result)}
     return about | {
         "seed": result.seed,
         "first_seed": result.first_seed,

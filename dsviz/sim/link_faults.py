@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from typing import TYPE_CHECKING
 
 from dsviz.errors import DsvizError, listed
@@ -66,6 +66,17 @@ class _LinkFault(Fault):
     """A fault of one direction of a link, or, with src or dst None, of all links that match."""
 
     hits_links = True
+
+    def __post_init__(self) -> None:
+        first = fields(self)[0].name if fields(self) else None
+        if first in ("p", "ms") and isinstance(value := getattr(self, first), str):
+            what, example = ("a probability", 0.5) if first == "p" else ("a time in ms", 20)
+            name = type(self).__name__
+            raise DsvizError(
+                f"{name}: the first argument is {what}, not {value!r}; the nodes follow it, as in "
+                f'{name}({example}, "a", "b", at=10)'
+            )
+        super().__post_init__()
 
     @abstractmethod
     def change(self, link: Link, on: bool) -> None:

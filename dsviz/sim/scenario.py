@@ -56,6 +56,10 @@ class Scenario:
         nodes = {name: _as_node(name, node) for name, node in self.nodes.items()}
         object.__setattr__(self, "nodes", nodes)
         object.__setattr__(self, "faults", self._checked(self.faults))
+        if callable(self.checks):
+            object.__setattr__(self, "checks", (self.checks,))
+        elif isinstance(self.checks, Iterator):  # only the first run would be checked
+            object.__setattr__(self, "checks", tuple(self.checks))
 
     def _checked(self, faults: Iterable[Fault]) -> tuple[Fault, ...]:
         faults = (faults,) if isinstance(faults, Fault) else tuple(faults)

@@ -37,9 +37,17 @@ def test_a_hunt_reports_the_label_and_one_seed() -> None:
     ]
 
 
+class Leader(Node):
+    shows = ("state", "term")
+    state, term = "leader", 1
+
+
 def test_a_hunt_that_finds_nothing_says_what_it_checked() -> None:
-    result = hunt(replace(IDLE, checks=(one_leader,)), seeds=range(3))
-    assert str(result) == "No violation found in 3 runs of 'idle'. Checked: one leader per term."
+    result = hunt(replace(IDLE, nodes={"a": Leader}, checks=(one_leader,)), seeds=range(3))
+    assert str(result) == (
+        "No violation found in 3 runs of 'idle'. Checked: one leader per term. "
+        "The nodes sent 0 messages. No faults were injected."
+    )
 
 
 def test_a_sweep_reports_the_label() -> None:

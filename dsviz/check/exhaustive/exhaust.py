@@ -9,9 +9,12 @@ in some of them is not: a result says which, and `Explored.verdict` is ``ok`` on
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
+from dsviz.check.exhaustive._coverage import Coverage, unknown_timers, unused_checks
+from dsviz.check.exhaustive._judge import Judge as _Judge
+from dsviz.check.exhaustive._judge import named as _named
 from dsviz.check.exhaustive.counterexample import Counterexample, played, retraced
 from dsviz.check.exhaustive.search import Limits, Search, Stopped, View
 from dsviz.check.exhaustive.world import Action, Bound, World
@@ -37,6 +40,8 @@ class Explored:
     way, `handlers` the different local transitions (each is run twice, to see whether it does the
     same). `counterexample` is None when nothing is violated. `undecided` counts pasts of clients
     that a judge could not decide.
+
+    The result is always true in an ``if``, so test ``result.verdict.ok``.
     """
 
     name: str
@@ -49,29 +54,33 @@ class Explored:
     bounds: str
     begins: str
     counterexample: Counterexample | None
+    _coverage: Coverage | None = field(default=None, repr=False, compare=False)
 
     @property
     def verdict(self) -> Verdict:
-        """``ok`` only after all states were seen and decided."""
+        """``ok`` only after all states were seen and decided, and nothing was left unchecked."""
         if self.counterexample is not None:
             text = self.counterexample.sentence
             return Verdict(self.name, "violated", text, self.counterexample.trace.duration)
-        status = "ok" if self.complete and not self.undecided else "undecided"
+        has_gaps = self._coverage is not None and self._coverage.has_gaps()
+        status = "ok" if self.complete and not self.undecided and not has_gaps else "undecided"
         return Verdict(self.name, status, str(self))
 
     def __str__(self) -> str:
         states, bounds = f"{self.states:,} states {self.begins}", f"Bounds: {self.bounds}."
         if self.counterexample is not None:
             return f"Found a violation after searching {states}. {bounds}\n{self.counterexample}"
-        if not self.complete:
-            return (
+        if self.complete:
+            text = f"Searched all {states} and found no violation"
+            if self.undecided:
+                text += f", but {self.undecided:,} histories could not be decided"
+        else:
+            text = (
                 f"No violation found in the first {states}. The search stopped at its limit, so "
-                f"the remaining states were not checked. {bounds}"
+                "the remaining states were not checked"
             )
-        text = f"Searched all {states} and found no violation"
-        if self.undecided:
-            text += f", but {self.undecided:,} histories could not be decided"
-        return f"{text}. {bounds}"
+        text = f"{text}. {bounds}"
+        return self._coverage.report(text, self.complete) if self._coverage else text
 
     __repr__ = __str__
 
@@ -92,8 +101,10 @@ def exhaust(
     """Search all states of a scenario's cluster, breadth first, and stop at the first violation.
 
     - `invariants` look at a `View` of each state: ``lambda view: view["r1"].x <= view["r2"].x``.
-      They hold when they return True or None; False or a sentence says that they do not.
+      They hold when they return True or None; False or a sentence says that they do not. They
+      may also return a `Verdict`. A node that is down is None.
     - `checks` judge what the clients saw (default: `linearizable`, when there are clients).
+      The scenario's own checks are not run unless they are passed here, and the result names them.
     - `timers`: how often each timer may fire at each node; one number for all, or a mapping from
       names (1 for those not named). None: any number of times. A client's ``timeout`` does not
       fire unless it is named.
@@ -115,7 +126,7 @@ def exhaust(
             "pass dataclasses.replace(scenario, faults=()) and crashes=1 instead"
         )
     search = Search(World(scenario, timers), Limits(crashes, power_losses, duplicates))
-    judge = _Judge(search, _each(invariants), _history_checks(scenario, checks))
+    judge = _Judge(search, _each(invariants), _history_checks(scenario, checks), checks is None)
     show = _Progress(scenario.name) if progress else None
     state, taken = search.start()[0], []
     for number, goal in enumerate(stages, 1):
@@ -135,48 +146,17 @@ def exhaust(
         found = search.run(state, judge, max_states, show or _quiet, judge.looks_at)
     if show:
         show.close()
+    empty = search.pasts.trace(0)
+    judge.coverage.has_messages = any(one.what == "message" for one in search.world.envelopes)
+    judge.coverage.omissions += unused_checks(scenario.checks, judge.used, empty)
+    judge.coverage.omissions += unknown_timers(timers, scenario.nodes.values())
     begins = "; then ".join(_named(goal) for goal in stages)
     begins = begins and f"reachable after these stages ({begins})"
     return Explored(
         scenario.name, found.complete, search.states, search.transitions, search.depth,
         search.world.calls, judge.undecided, _bounds(timers, search.limits), begins or
-        f"of {scenario.name}", _counterexample(search, judge, taken, found),
+        f"of {scenario.name}", _counterexample(search, judge, taken, found), judge.coverage,
     )  # fmt: skip
-
-
-class _Judge:
-    """Says what is wrong with a state, or None."""
-
-    def __init__(
-        self, search: Search, invariants: tuple[Invariant, ...], checks: tuple[Check, ...]
-    ) -> None:
-        self._search, self._invariants, self._checks = search, invariants, checks
-        self._pasts: dict[int, str | None] = {}
-        self.undecided = 0
-        #: Without invariants it is only what the clients saw that can be wrong.
-        self.looks_at = search.lower if invariants else search.past_field
-
-    def __call__(self, state: int) -> str | None:
-        view = View(self._search, state)
-        for invariant in self._invariants:
-            said = invariant(view)
-            if isinstance(said, str):
-                return said
-            if said is not None and not said:
-                return f"The invariant “{_named(invariant)}” does not hold."
-        past = self._search.past_of(state)
-        if past not in self._pasts:
-            self._pasts[past] = self._of_past(past)
-        return self._pasts[past]
-
-    def _of_past(self, past: int) -> str | None:
-        trace = self._search.pasts.trace(past)
-        for check in self._checks:
-            verdict = check(trace)
-            if verdict.status == "violated":
-                return verdict.sentence
-            self.undecided += verdict.status == "undecided"
-        return None
 
 
 def _counterexample(
@@ -231,14 +211,6 @@ def _history_checks(scenario: Any, checks: Check | Iterable[Check] | None) -> tu
 
 def _goal(search: Search, goal: Callable[[View], Any]) -> Callable[[int], Any]:
     return lambda state: True if goal(View(search, state)) else None
-
-
-def _named(function: Callable) -> str:
-    text = (function.__doc__ or "").strip().splitlines()[:1]
-    name = getattr(function, "__name__", type(function).__name__)
-    return (
-        text[0].rstrip(".") if text else name.replace("_", " ").replace("<lambda>", "the condition")
-    )
 
 
 def _bounds(timers: Any, limits: Limits) -> str:

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import closing
 from typing import Any, NamedTuple
 
+from dsviz.check._unseen import no_role
 from dsviz.check.exhaustive.steps import Limits, Step, Steps
 from dsviz.check.exhaustive.world import Action, World
 from dsviz.errors import DsvizError
@@ -22,6 +23,8 @@ class View:
 
     ``view.trace`` holds what the clients saw, ``view.history`` the same as operations.
     """
+
+    _unseen = ""  # says that the invariant has asked for a role that does not exist
 
     def __init__(self, search: Search, state: int) -> None:
         self._search, self._state = search, state
@@ -39,6 +42,8 @@ class View:
         """Return the nodes of a role that are up, by name."""
         roles = self._search.world.roles
         found = {name: self[name] for name in self if roles[name] == role}
+        if not found:
+            self._unseen = no_role(roles, role)
         return {name: node for name, node in found.items() if node is not None}
 
     @property

@@ -44,7 +44,8 @@ class Schedule:
     """Makes a list of faults for a scenario and a seed: ``Schedule()(scenario, seed)``.
 
     - `kinds`: names of fault classes; each fault is one of them, equally likely.
-    - `count`: (fewest, most) faults; a restart belongs to its crash and is not counted.
+    - `count`: (fewest, most) faults, or one number; a restart belongs to its crash and is not
+      counted.
     - `nodes`: whom they may hit (default: every node that is not a client). Links are those
       between these nodes.
     - `since`: the share of the run after which the first fault may begin, `until` the share at
@@ -69,7 +70,13 @@ class Schedule:
     recovery: float = 0.0
 
     def __post_init__(self) -> None:
+        if isinstance(self.kinds, str):
+            object.__setattr__(self, "kinds", (self.kinds,))
+        if isinstance(self.count, int):
+            object.__setattr__(self, "count", (self.count, self.count))
         unknown = set(self.kinds) - set(EVERYTHING)
+        if classes := [kind.__name__ for kind in unknown if isinstance(kind, type)]:
+            raise DsvizError(f'kinds: give the names of the faults in quotes, as in "{classes[0]}"')
         if unknown or not self.kinds:
             raise DsvizError(
                 f"kinds={tuple(self.kinds)!r}: choose among the faults {listed(EVERYTHING)}"
@@ -99,12 +106,15 @@ class Schedule:
         if self.nodes is None:
             nodes = scenario.nodes.items()
             return tuple(name for name, node in nodes if not isinstance(node, Client))
-        unknown = set(self.nodes) - set(scenario.nodes)
+        names = tuple(self.nodes)
+        if isinstance(self.nodes, str) and not set(names) <= set(scenario.nodes):
+            names = (self.nodes,)  # one name, unless each letter is a node, as in "abc"
+        unknown = set(names) - set(scenario.nodes)
         if unknown:
             raise DsvizError(
                 f"nodes: there is no {listed(unknown)}; the nodes are {listed(scenario.nodes)}"
             )
-        return tuple(self.nodes)
+        return names
 
 
 class _Draw:

@@ -9,16 +9,19 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Iterable
 from concurrent.futures import Executor
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from math import sqrt
 from typing import Any
 
+from dsviz.check._evidence import verdict_of
+from dsviz.check.random_search._arguments import check_schedules, seeds_of, sweep_check
+from dsviz.check.random_search._runs import Run, Runs
 from dsviz.check.random_search.found import Found, NotFound, runs_of
 from dsviz.check.random_search.reduce import smaller, with_effective_restarts
 from dsviz.check.random_search.workers import awaited, in_order, show_progress
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
-from dsviz.trace import _exception_note, _with_note
+from dsviz.trace import _exception_note, _exceptions, _with_note
 
 __all__ = ["Found", "NotFound", "Sweep", "hunt", "sweep", "wilson"]
 
@@ -56,6 +59,8 @@ class Sweep:
     label: str = ""  # shown instead of `check`, as in a `Verdict`
     raised: tuple[int, ...] = ()  # seeds at which a handler raised an exception
     error: str | None = None  # a sentence about the first of those exceptions
+    _evidence: Runs | None = field(default=None, repr=False, compare=False)
+    _other_checks: int = field(default=0, repr=False, compare=False)  # that the scenario has
 
     @property
     def rate(self) -> float:
@@ -78,6 +83,10 @@ class Sweep:
             text += f" It was undecided in {runs_of(len(self.undecided))}."
         if self.failing:
             text += f" The first failing seed is {self.failing[0]}."
+            text = " ".join([text, *(self._evidence.checks.undecided() if self._evidence else ())])
+        elif self._evidence:
+            others = "The scenario's other checks were not run; pass one as check=."
+            return self._evidence.report(text, others if self._other_checks else "")
         if self.raised:
             text += f" In {runs_of(len(self.raised))}, a node stopped because of its own code."
             text += f" Seed {self.raised[0]}: {self.error}"
@@ -88,25 +97,28 @@ def sweep(scenario: Any, seeds: Iterable[int] = range(200), check: Any = None) -
     """Run a scenario once a seed and return how often `check` was violated.
 
     `scenario` is a `Scenario`; `check` one of its checks (default: the first). In a notebook that
-    somebody has open, a sweep that takes longer shows how far it is.
+    somebody has open, a sweep that takes longer shows how far it is. Without a failure, the
+    result says what was tested, and gives no rate if nothing was.
     """
-    judge = scenario.checks[0] if check is None else check
-    failing, undecided, example, name, label, runs = [], [], None, "check", "", 0
-    raised, error = [], None
+    seeds, judge = seeds_of(seeds), sweep_check(scenario, check)
+    failing, undecided, example, name, label = [], [], None, "check", ""
+    evidence = Runs()
     for seed in awaited(seeds):
         trace = scenario.run(seed)
-        note = _exception_note(trace)
-        if note:
-            raised.append(seed)
-            error = error or note
-        verdict = _with_note(judge(trace), note)
-        name, label, runs = verdict.check, verdict.label, runs + 1
+        verdict = verdict_of(judge, trace)
+        run = Run.of(scenario, trace, [verdict], trace.faults)
+        evidence.add(seed, run)
+        name, label = verdict.check, verdict.label
         if verdict.status == "violated":
             failing.append(seed)
-            example = example or verdict
-        elif verdict.status == "undecided":
+            example = example or _with_note(verdict, run.exception)
+        elif verdict.status != "ok":
             undecided.append(seed)
-    return Sweep(name, runs, tuple(failing), tuple(undecided), example, label, tuple(raised), error)
+    raised = tuple(seed for seed, _ in evidence.exceptions)
+    error = evidence.exceptions[0][1] if raised else None
+    others = len(scenario.checks) - 1 if check is None else 0
+    found = tuple(failing), tuple(undecided), example, label, raised, error
+    return Sweep(name, evidence.count, *found, evidence, others)
 
 
 # Hunting --------------------------------------------------------------------------------------
@@ -120,13 +132,16 @@ class _Job:
     checks: tuple[Check, ...]
     schedules: Schedules | None
 
-    def of(self, seed: int) -> Any:
-        """The scenario of this seed: the script's own faults, then those made up."""
+    def of(self, seed: int) -> tuple[Any, tuple]:
+        """The scenario of this seed: the script's own faults, then those made up.
+
+        Also returns the faults that the search relies on: those of the schedule, if it has one.
+        """
         scenario = self.scenario(seed) if callable(self.scenario) else self.scenario
         if self.schedules is None:
-            return scenario
-        made = self.schedules(scenario, seed)
-        return dataclasses.replace(scenario, faults=(*scenario.faults, *made))
+            return scenario, scenario.faults
+        made = tuple(self.schedules(scenario, seed))
+        return dataclasses.replace(scenario, faults=(*scenario.faults, *made)), made
 
     def checks_of(self, scenario: Any) -> tuple[Check, ...]:
         """What to judge a run of this scenario by."""
@@ -146,7 +161,7 @@ class _Seen:
     verdict: Verdict | None
     undecided: bool
     error: str | None  # of a node whose code raised
-    checked: tuple[str, ...]  # the titles of the checks that were made
+    run: Run
 
 
 def hunt(
@@ -174,6 +189,8 @@ def hunt(
     """
     if smallest_of < 1:
         raise DsvizError(f"smallest_of={smallest_of!r} must be 1 or more")
+    seeds = seeds_of(seeds)
+    check_schedules(schedules)
     checks = () if check is None else (check,) if callable(check) else tuple(check)
     job = _Job(scenario, checks, schedules)
     total = len(seeds) if hasattr(seeds, "__len__") else None  # type: ignore[arg-type]
@@ -184,9 +201,11 @@ def hunt(
         results = awaited(results, "hunting", total)
     runs, best, failing, undecided, raised, error = 0, None, [], [], [], None
     checked: dict[str, None] = {}
+    evidence = Runs(has_schedule=schedules is not None)
     for seed, seen in results:
         runs += 1
-        checked |= dict.fromkeys(seen.checked)
+        checked |= dict.fromkeys(finding.title for finding in seen.run.findings)
+        evidence.add(seed, seen.run)
         if seen.undecided:
             undecided.append(seed)
         if seen.error is not None:
@@ -201,31 +220,34 @@ def hunt(
             if not count_all and (len(failing) == smallest_of or best.size <= 1):
                 break
     if best is None:
-        tried = tuple(checked), schedules is not None
+        tried = tuple(checked), evidence.has_schedule and evidence.with_faults > 0, evidence
         return NotFound(job.scenario, runs, tuple(undecided), tuple(raised), error, *tried)
+    if evidence.exceptions and not _exception_note(best.trace):
+        best = dataclasses.replace(best, _raised=evidence.raised())
     seen_in_all = {"failing": failing, "undecided": undecided, "raised": raised}
     return dataclasses.replace(best, **{name: tuple(seeds) for name, seeds in seen_in_all.items()})
 
 
 def _judged(job: _Job, seed: int) -> _Seen:
     """Run a seed and judge it: the first check that is violated counts."""
-    scenario = job.of(seed)
+    scenario, faults = job.of(seed)
     checks = job.checks_of(scenario)
     trace = scenario.run(seed)
-    undecided, violated, found, checked = False, None, None, []
+    undecided, violated, found, verdicts = False, None, None, []
     for number, judge in enumerate(checks):
-        verdict = judge(trace)
-        checked.append(verdict.title)
+        verdict = verdict_of(judge, trace)
+        verdicts.append(verdict)
         if verdict.status == "violated":
             violated, found = number, verdict
             break
-        undecided = undecided or verdict.status == "undecided"
-    error = next((row[5] for row in trace.rows if row[2] == "crash" and row[5]), None)
-    return _Seen(violated, found, undecided and found is None, error, tuple(checked))
+        undecided = undecided or verdict.status != "ok"
+    error = next((row[5] for row in _exceptions(trace)), None)
+    run = Run.of(scenario, trace, verdicts, faults)
+    return _Seen(violated, found, undecided and found is None, error, run)
 
 
 def _shrunk(job: _Job, seed: int, seen: _Seen, runs: int, budget: int) -> Found:
-    original = job.of(seed)
+    original, _ = job.of(seed)
     checks = job.checks_of(original)
     search = _Shrinking(checks[seen.violated or 0], seed)
     start = search.cut_short(original, seen.verdict.at if seen.verdict else None)
@@ -236,7 +258,8 @@ def _shrunk(job: _Job, seed: int, seen: _Seen, runs: int, budget: int) -> Found:
     tidy = with_effective_restarts(small, small.run(search.seed))
     small = tidy if search.fails(tidy) else small
     small = dataclasses.replace(small, checks=checks)
-    verdict = search.judge(small.run(search.seed, views=bool(small._cast)))  # for display names
+    trace = small.run(search.seed, views=bool(small._cast))  # for display names
+    verdict = _with_note(search.judge(trace), _exception_note(trace))
     minimal = result.minimal and again.minimal
     return Found(small, search.seed, verdict, runs, search.runs, minimal, seed, original=original)
 
@@ -266,7 +289,7 @@ class _Shrinking:
 
     def _fails(self, candidate: Any, seed: int) -> bool:
         self.runs += 1
-        return self.judge(candidate.run(seed)).status == "violated"
+        return verdict_of(self.judge, candidate.run(seed)).status == "violated"
 
     def cut_short(self, scenario: Any, at: float | None) -> Any:
         """Return a run that ends when the violation is certain, if it is one then too."""

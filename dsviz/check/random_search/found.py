@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from dsviz.check.random_search.reduce import operations_of
@@ -34,6 +34,7 @@ class Found:
     undecided: tuple[int, ...] = ()
     raised: tuple[int, ...] = ()
     original: Any = None  # the scenario as it was found, with all its faults
+    _raised: str = field(default="", repr=False, compare=False)  # about the other runs
 
     def __bool__(self) -> bool:
         return True
@@ -69,7 +70,7 @@ class Found:
         elif self.size:
             part = "fault or operation" if faults else "operation"
             lines.append(f"It is minimal: removing any {part} makes the failure disappear.")
-        return "\n".join(lines)
+        return "\n".join([*lines, self._raised] if self._raised else lines)
 
     __repr__ = __str__
 
@@ -80,7 +81,7 @@ class NotFound:
 
     `undecided` are the seeds of runs that a judge could not decide within its budget, `raised`
     those in which a node stopped because its own code raised an error, `error` the first of these
-    errors.
+    errors. Its text says what was tested, and opens with any reason to doubt it.
     """
 
     scenario: Any
@@ -90,6 +91,7 @@ class NotFound:
     error: str | None = None
     checked: tuple[str, ...] = ()  # the titles of the checks
     random_faults: bool = False  # whether a schedule added faults to the runs
+    _evidence: Any = field(default=None, repr=False, compare=False)  # a `_runs.Runs`
 
     def __bool__(self) -> bool:
         return False
@@ -98,15 +100,11 @@ class NotFound:
         name = getattr(self.scenario, "name", None)
         text = f"No violation found in {runs_of(self.runs)}" + (f" of {name!r}" if name else "")
         text += " with random faults." if self.random_faults else "."
-        if self.checked:
-            text += f" Checked: {', '.join(self.checked)}."
-        if self.undecided:
-            text += f" The result was undecided in {runs_of(len(self.undecided))}."
-        if self.raised:
-            error = "".join((self.error or "").splitlines()[-1:])
-            text += f" In {runs_of(len(self.raised))}, a node stopped because its code raised "
-            text += f"{error}."
-        return text
+        undecided = f"The result was undecided in {runs_of(len(self.undecided))}."
+        if self._evidence is None:
+            return text
+        checked = self._evidence.checks.checked()
+        return self._evidence.report(text, checked, undecided if self.undecided else "")
 
     __repr__ = __str__
 

@@ -298,7 +298,7 @@ def test_a_search_that_met_its_limit_never_claims_all():
     assert not result.complete
     assert result.verdict.status == "undecided"
     text = str(result)
-    assert text.startswith("No violation found in the first 50")
+    assert text.startswith("No “read” operation ever succeeded. No violation found in the first 50")
     assert "the remaining states were not checked" in text
     assert "all " not in text.split("Bounds")[0]
 
@@ -306,7 +306,10 @@ def test_a_search_that_met_its_limit_never_claims_all():
 def test_histories_that_could_not_be_decided_are_no_proof():
     from dsviz.check.verdict import Verdict
 
-    result = exhaust(small.keeper(), checks=lambda trace: Verdict("?", "undecided", "too hard"))
+    def check(trace):
+        return Verdict("?", "undecided" if trace.select("ok") else "ok", "too hard")
+
+    result = exhaust(small.keeper(), checks=check)
     assert result.complete
     assert result.verdict.status == "undecided"
     assert "could not be decided" in str(result)

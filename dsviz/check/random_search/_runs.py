@@ -1,0 +1,138 @@
+"""The evidence that `hunt` and `sweep` gather from their runs, and its wording."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, field
+from typing import Any, NamedTuple
+
+from dsviz.check._evidence import NOTHING, Checks, Finding, Operations
+from dsviz.check.random_search.found import count_of, runs_of
+from dsviz.trace import Trace, _exception_note
+
+_MESSAGES = ("deliver", "drop", "flight")
+
+
+class Run(NamedTuple):
+    """What one run has tested."""
+
+    findings: tuple[Finding, ...]
+    operations: Operations
+    exception: str  # a sentence about the first one that a handler raised
+    messages: int  # how many were sent; counted only in a run without operations
+    has_faults: bool
+    is_lossy: bool  # its network loses or duplicates messages without any fault
+    #: When the last operation or, without any, the last message ended, if every fault began later.
+    idle_since: float | None
+
+    @classmethod
+    def of(cls, scenario: Any, trace: Trace, verdicts: Iterable[Any], faults: Sequence[Any]) -> Run:
+        """Describe a run. `faults` are those that the search relies on."""
+        operations = Operations.of(scenario, trace)
+        if operations.kinds:
+            times, last = [], trace.duration if operations.unfinished else operations.last
+        else:
+            times = [row[0] for row in trace.rows if row[2] in _MESSAGES]
+            last = max(times, default=trace.duration)
+        network = getattr(scenario, "network", None)
+        return cls(
+            findings=tuple(map(Finding.of, verdicts)),
+            operations=operations,
+            exception=_exception_note(trace),
+            messages=len(times),
+            has_faults=bool(faults),
+            is_lossy=bool(network and (network.loss or network.duplicate)),
+            idle_since=last if faults and all(fault.at > last for fault in faults) else None,
+        )
+
+
+@dataclass
+class Runs:
+    """What all the runs of a search have tested."""
+
+    has_schedule: bool = False
+    count: int = 0
+    checks: Checks = field(default_factory=Checks)
+    operations: Operations = field(default_factory=Operations)
+    exceptions: list[tuple[int, str]] = field(default_factory=list)  # with their seeds
+    messages: int = 0
+    with_faults: int = 0
+    is_lossy: bool = False
+    late: list[float] = field(default_factory=list)  # each `Run.idle_since`
+    unfinished: int = 0
+
+    def add(self, seed: int, run: Run) -> None:
+        """Count a run."""
+        self.count += 1
+        for position, finding in enumerate(run.findings):
+            self.checks.add(position, finding)
+        self.operations.add(run.operations)
+        if run.exception:
+            self.exceptions.append((seed, run.exception))
+        self.messages += run.messages
+        self.with_faults += run.has_faults
+        self.is_lossy |= run.is_lossy
+        if run.idle_since is not None:
+            self.late.append(run.idle_since)
+        self.unfinished += run.operations.unfinished
+
+    def report(self, *result: str) -> str:
+        """Put the doubts before the sentences of a result without a violation, and facts after.
+
+        If nothing was tested, the result is left out.
+        """
+        if reason := self.untested():
+            return _joined(f"{NOTHING}, because {reason}", self.raised())
+        doubts = *self.checks.undecided(), *self.operations.never_succeeded()
+        return _joined(*doubts, *result, self.raised(), self._work(), self._faults())
+
+    def untested(self) -> str:
+        """Return why nothing was tested and what to do about it, or ""."""
+        if not self.count:
+            return "`seeds` is empty. Pass some, such as range(200)."
+        if len(self.exceptions) == self.count:
+            return "a handler raised an exception in every run. Fix that first."
+        idle = self.operations.none_succeeded(
+            "Start them before the end of the run, or make the run longer.",
+            "that the reply arrives before the client's timeout and the end of the run",
+        )
+        if idle or self.checks.decided:
+            return idle
+        return _joined("no check was ever decided.", *self.checks.undecided())
+
+    def raised(self) -> str:
+        """Return where a handler first raised an exception, or ""."""
+        if not self.exceptions:
+            return ""
+        seed, exception = self.exceptions[0]
+        runs = runs_of(len(self.exceptions))
+        return f"In {runs}, a node stopped because of its own code. Seed {seed}: {exception}"
+
+    def _work(self) -> str:
+        if not self.operations.kinds:
+            return f"The nodes sent {count_of(self.messages, 'message')}."
+        sentences = [self.operations.summary(), self.operations.unread(self.checks)]
+        if self.unfinished:
+            sentences.append(f"In {runs_of(self.unfinished)}, some were unfinished at the end.")
+        return _joined(*sentences)
+
+    def _faults(self) -> str:
+        if not self.with_faults and self.has_schedule:
+            return (
+                "The schedule made no faults. A fault on a link needs both of its ends in the "
+                "schedule's `nodes`, which by default has no clients."
+            )
+        if not self.with_faults:
+            return "" if self.is_lossy else "No faults were injected."
+        if 2 * len(self.late) <= self.count:
+            return ""
+        fault = "random fault" if self.has_schedule else "fault"
+        last = "operation" if self.operations.kinds else "message"
+        return (
+            f"In {runs_of(len(self.late))}, every {fault} began after the last {last}, which "
+            f"ended by {max(self.late):,.0f} ms."
+        )
+
+
+def _joined(*sentences: str) -> str:
+    return " ".join(filter(None, sentences))
