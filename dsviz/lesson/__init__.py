@@ -44,6 +44,7 @@ __all__ = [
     "reveal",
     "run_book",
     "source",
+    "your_turn",
 ]
 
 
@@ -80,6 +81,17 @@ def open_lab(slug: str) -> Any:
     from dsviz.lesson._lab._problem import ProblemStages
 
     return (ProblemStages if is_problem(str(slug)) else LabPictures)(slug, _cells)
+
+
+def your_turn(lesson: str, *answer: Any) -> None:
+    """Print whether a lesson's exercise is "Solved" or "Not yet", and why.
+
+    `answer` is what the exercise's cell defines, as in ``your_turn("04-quorum", MyCoordinator())``.
+    Nothing is saved. Raises DsvizError for a lesson without an exercise.
+    """
+    from dsviz.lesson._exercises import verdict_on
+
+    print(verdict_on(lesson, *answer), end="\n\n", flush=True)
 
 
 def quiz(lesson: str, part: str | None = None) -> Any:

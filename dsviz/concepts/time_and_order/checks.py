@@ -143,9 +143,12 @@ def stamp_diagram(clock_type: Callable[[Any], Any]) -> dict[str, Any]:
 
 def judge(answers: Mapping[str, Any], clock_type: Callable[[Any], Any]) -> None:
     """Print a hint for the first wrong answer, because later mistakes may only follow from it."""
+    print(_hint(answers, clock_type) or f"All {len(EVENTS)} timestamps are correct.")
+
+
+def _hint(answers: Mapping[str, Any], clock_type: Callable[[Any], Any]) -> str:
     if not any(answers.values()):
-        print("Replace each 0 with the event's timestamp, and run the cell again.")
-        return
+        return "Replace each 0 with the event's timestamp, and run the cell again."
     previous = dict.fromkeys("abc", 0)
     for event, right in stamp_diagram(clock_type).items():
         node = EVENTS[event]
@@ -153,7 +156,6 @@ def judge(answers: Mapping[str, Any], clock_type: Callable[[Any], Any]) -> None:
             hint = f"Before {event}, the counter of {node} is {previous[node]}"
             if event in SENT_BY:
                 hint += f", and the message from {SENT_BY[event]} carries {answers[SENT_BY[event]]}"
-            print(f"{event} is not right yet. {hint}.")
-            return
+            return f"{event} is not right yet. {hint}."
         previous[node] = right
-    print(f"All {len(EVENTS)} timestamps are correct.")
+    return ""

@@ -164,6 +164,8 @@ def report(trace: Trace) -> str:
     crashes = trace.select("crash")
     if crashes and "CorruptLogError" in (crashes[-1].data or ""):
         return "refuses to start"
+    if not list(audits(trace)):
+        return "does not answer the audit"
     audit = list(audits(trace))[-1]
     return f"acknowledged transfers lost: {audit.missing():,}, total balance: {audit.total:,}"
 

@@ -1,0 +1,63 @@
+"""What the goal of a lesson's exercise is written with. See "Exercises" in docs/lessons.md."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from dsviz.check.random_search._runs import Run, Runs
+from dsviz.trace import Trace, _exception_note, _names
+
+
+class NotYet(Exception):
+    """The exercise is not solved. The text is one concrete reason, without the solution."""
+
+
+def require(condition: object, reason: str) -> None:
+    """Raise `NotYet` unless the condition holds."""
+    if not condition:
+        raise NotYet(reason)
+
+
+def run(scenario: Any, when: str = "", seed: int = 1) -> Trace:
+    """Return a run that is `safe_runs` on its own."""
+    return safe_runs(scenario, [seed], when=when)[0]
+
+
+def safe_runs(
+    scenario: Any,
+    seeds: Iterable[int],
+    schedule: Callable[[Any, int], Iterable[Any]] | None = None,
+    when: str = "",
+) -> list[Trace]:
+    """Return the runs that `hunt` would make, so that a goal can see whether they did their work.
+
+    Raises `NotYet` if a handler raises an exception, a check is violated, or a check is never
+    decided. `when` is a sentence about a scenario that the learner cannot see.
+    """
+    traces, evidence = [], Runs()
+    for seed in seeds:
+        faults = (*scenario.faults, *(schedule(scenario, seed) if schedule else ()))
+        trace = scenario.run(seed, faults)
+        require(not (exception := _exception_note(trace)), f"{when} {exception}".strip())
+        verdicts = scenario.judge(trace)
+        for verdict in verdicts:
+            if verdict.status == "violated":
+                sentence = _names.in_prose(scenario._cast, verdict.sentence)
+                raise NotYet(f"{when} {sentence}".strip())
+        evidence.add(seed, Run.of(scenario, trace, verdicts, faults))
+        traces.append(trace)
+    for position, finding in evidence.checks.doubts.items():
+        require(position in evidence.checks.decided, f"{when} {finding.doubt}".strip())
+    return traces
+
+
+def succeeded(trace: Trace, kind: str) -> int:
+    """Return how many operations of a kind succeeded."""
+    return sum(op.f == kind and op.status == "ok" for op in trace.history())
+
+
+def showing(node_class: type[Any], *attributes: str, **more: Any) -> type[Any]:
+    """Return a subclass of the learner's node that shows more, for a goal to read."""
+    members = {"shows": (*node_class.shows, *attributes), **more}
+    return type(node_class.__name__, (node_class,), members)

@@ -1,0 +1,59 @@
+"""The goal of the exercise: a database whose results never go backward."""
+
+from __future__ import annotations
+
+from dsviz.check._goals import require, run, showing
+from dsviz.concepts.consumer_groups import cluster
+from dsviz.sim.network import Network
+from dsviz.sim.node import Node
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import Message
+
+#: Writer, partition, offset, and a generation that says nothing about which write is newer.
+_WRITES = (
+    ("c2", "P1", 10, 2),
+    ("c2", "P1", 20, 2),
+    ("c1", "P0", 5, 2),
+    ("c1", "P1", 35, 3),
+    ("c2", "P1", 30, 2),
+    ("c2", "P1", 30, 9),
+    ("c1", "P1", 45, 1),
+    ("c1", "P1", 44, 1),
+    ("c1", "P1", 46, 1),
+    ("c2", "P0", 100, 1),
+    ("c2", "P1", 50, 4),
+)
+_EVERY_MS = 20
+
+
+class _Biller(Node):
+    """Sends its own of the `_WRITES`, each at its turn."""
+
+    def on_start(self) -> None:
+        for turn, write in enumerate(_WRITES):
+            if write[0] == self.name:
+                self.set_timer("write", _EVERY_MS * turn, turn=turn)
+
+    def on_timer_write(self, turn: int) -> None:
+        _, partition, offset, generation = _WRITES[turn]
+        self.send("db", "write", partition=partition, offset=offset, generation=generation)
+
+    def on_rejected(self, msg: Message) -> None:
+        """Ignore it, as the lesson's consumers do."""
+
+
+def goal(database: type[cluster.Database]) -> str:
+    """After each write, the database holds the partition's furthest result."""
+    nodes = {"c1": _Biller(), "c2": _Biller(), "db": showing(database, "rows")()}
+    trace = run(Scenario("Writes", nodes, _EVERY_MS * len(_WRITES), Network(5)))
+    furthest: dict[str, int] = {}
+    for turn, (_, partition, offset, generation) in enumerate(_WRITES):
+        rows = [rows for at, rows in trace.shown("db", "rows") if at < _EVERY_MS * (turn + 1)][-1]
+        held, before = rows.get(partition, [None])[0], furthest.get(partition, 0)
+        write = f"write for {partition} with offset {offset} and generation {generation}"
+        if offset < before:
+            require(held == before, f"The database holds {before}, and a {write} replaces that.")
+        else:
+            require(held == offset, f"A {write} is the furthest so far, but is not stored.")
+        furthest[partition] = max(before, offset)
+    return "A result never goes backward, whatever the generation says, and new ones are stored."

@@ -1,0 +1,19 @@
+"""The goal of the exercise: a queue that lets the backend recover from a stall."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from dsviz.check._goals import require, run
+from dsviz.concepts.rate_limiting import checks, demos, system
+from dsviz.sim.node import Node
+
+
+def goal(backend: Node) -> str:
+    """More than 95% of the requests succeed once the stall is well over."""
+    trace = run(replace(demos.stall(system.Gateway(), backend, until=12_000), checks=()))
+    share = checks.succeeded(trace, "users", 6000)
+    later = [op.status for op in trace.history() if (op.call_ms or 0) >= 6000 and op.return_ms]
+    fates = f"{later.count('info')} time out, and {later.count('fail')} are rejected"
+    require(share > 95, f"Of the {len(later)} requests after 6 s, {fates}.")
+    return "The backend recovers without an operator."
