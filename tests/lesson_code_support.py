@@ -87,11 +87,13 @@ class EditTests:
 
 
 def solved(slug, exercise, lines, code):
-    """Return what the cell of an exercise prints when `lines` are replaced by its solution."""
+    """Return what an exercise prints after its verdict when its solution replaces `lines`."""
     cells = cells_of(slug)
     solution = re.search(r"(?s)```python\n(.*?)\n```", cells[exercise.replace("fix", "solution")])
     source, count = re.subn(lines, solution[1].replace("\n", "\n        "), cells[exercise])
     assert count == 1
     with contextlib.redirect_stdout(io.StringIO()) as printed:
         exec(source, dict(vars(code)))
-    return printed.getvalue()
+    verdict, _, rest = printed.getvalue().partition("\n\n")
+    assert verdict.startswith("Solved. "), verdict
+    return rest

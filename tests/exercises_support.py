@@ -1,0 +1,57 @@
+"""Runs attempts at the lessons' exercises, as a reader's edits of their cells."""
+
+import contextlib
+import io
+import linecache
+import re
+import tomllib
+from functools import cache
+
+from labtools import ROOT
+from lesson_code_support import cells_of, run_cell
+
+EXERCISES = tomllib.loads((ROOT / "tests/concepts/exercise_attempts.toml").read_text("utf-8"))
+
+
+def notebook_of(lesson):
+    return lesson if lesson[0].isdigit() else f"deep-dives/{lesson}/1-build-it"
+
+
+def starter(lesson):
+    return cells_of(notebook_of(lesson))[EXERCISES[lesson]["cell"]]
+
+
+def printed_solution(lesson):
+    """Return the code in the fold that follows the exercise."""
+    cells = cells_of(notebook_of(lesson))
+    ids = list(cells)
+    fold = cells[ids[ids.index(EXERCISES[lesson]["cell"]) + 1]]
+    return re.search(r"(?s)```python\n(.*?)\n```", fold)[1]
+
+
+def edited(lesson, code=None, edits=(), **_):
+    """Return the exercise's cell with `code` in place of its marked lines, and further edits."""
+    source, marked = starter(lesson), EXERCISES[lesson]["marked"]
+    indent = source.partition(marked)[0].rpartition("\n")[2]
+    for old, new in [*([(marked, code.replace("\n", f"\n{indent}"))] if code else ()), *edits]:
+        assert source.count(old) == 1, old
+        source = source.replace(old, new)
+    return source
+
+
+@cache
+def _names(lesson):
+    """Return what the cells that the exercise needs have defined."""
+    cell = starter(lesson)
+    return vars(run_cell(notebook_of(lesson), EXERCISES[lesson]["cell"], (cell, "")))
+
+
+def output_of(lesson, source, whole=False):
+    """Return what the cell prints, up to its verdict or as a `whole`."""
+    if not whole:
+        source = source[: re.search(r"(?m)^your_turn\(.*", source).end()]
+    file = "<cell exercise>"
+    linecache.cache[file] = len(source), None, source.splitlines(keepends=True), file
+    with contextlib.redirect_stdout(io.StringIO()) as printed:
+        exec(compile(source, file, "exec"), dict(_names(lesson)))
+    return printed.getvalue()
