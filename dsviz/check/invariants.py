@@ -23,7 +23,8 @@ def fresh_reads(trace: Trace) -> Verdict:
     pairs = sorted(stale_reads(trace.history()), key=lambda pair: pair[0].returned or 0)
     if not pairs:
         sentence = "Every read returned the latest completed write or a newer one."
-        unseen = no_operation(trace, "read") or no_operation(trace, "write")
+        missing = {"read", "write"}.difference([op.f for op in trace.history()])
+        unseen = no_operation(trace, min(missing)) if missing else ""
         return Verdict(name, "ok", sentence, _untested=unseen)
     read, write = pairs[0]
     more = f" ({len(pairs)} reads were stale in total.)" if len(pairs) > 1 else ""

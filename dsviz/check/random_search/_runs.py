@@ -8,9 +8,10 @@ from typing import Any, NamedTuple
 
 from dsviz.check._evidence import NOTHING, Checks, Finding, Operations
 from dsviz.check.random_search.found import count_of, runs_of
-from dsviz.trace import Trace, _exception_note
+from dsviz.trace import Trace, _exception_note, _exceptions
 
 _MESSAGES = ("deliver", "drop", "flight")
+_COUNTED = frozenset({"invoke", "ok", "fail", "info", "crash"})
 
 
 class Run(NamedTuple):
@@ -19,6 +20,7 @@ class Run(NamedTuple):
     findings: tuple[Finding, ...]
     operations: Operations
     exception: str  # a sentence about the first one that a handler raised
+    error: str | None  # the traceback of the first, even if it is an injected DiskError
     messages: int  # how many were sent; counted only in a run without operations
     has_faults: bool
     is_lossy: bool  # its network loses or duplicates messages without any fault
@@ -28,7 +30,10 @@ class Run(NamedTuple):
     @classmethod
     def of(cls, scenario: Any, trace: Trace, verdicts: Iterable[Any], faults: Sequence[Any]) -> Run:
         """Describe a run. `faults` are those that the search relies on."""
-        operations = Operations.of(scenario, trace)
+        # One pass over all events, because a search does this for every run.
+        rows = [row for row in trace.records if row[2] in _COUNTED and type(row) is tuple]
+        brief = Trace(trace.name, trace.seed, trace.duration, trace.nodes, records=rows)
+        operations = Operations.of(scenario, brief)
         if operations.kinds:
             times, last = [], trace.duration if operations.unfinished else operations.last
         else:
@@ -38,7 +43,8 @@ class Run(NamedTuple):
         return cls(
             findings=tuple(map(Finding.of, verdicts)),
             operations=operations,
-            exception=_exception_note(trace),
+            exception=_exception_note(brief),
+            error=next((row[5] for row in _exceptions(brief)), None),
             messages=len(times),
             has_faults=bool(faults),
             is_lossy=bool(network and (network.loss or network.duplicate)),

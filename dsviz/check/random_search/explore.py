@@ -21,7 +21,7 @@ from dsviz.check.random_search.reduce import smaller, with_effective_restarts
 from dsviz.check.random_search.workers import awaited, in_order, show_progress
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
-from dsviz.trace import _exception_note, _exceptions, _with_note
+from dsviz.trace import _exception_note, _with_note
 
 __all__ = ["Found", "NotFound", "Sweep", "hunt", "sweep", "wilson"]
 
@@ -160,7 +160,6 @@ class _Seen:
     violated: int | None  # number of the first check that is violated
     verdict: Verdict | None
     undecided: bool
-    error: str | None  # of a node whose code raised
     run: Run
 
 
@@ -208,9 +207,9 @@ def hunt(
         evidence.add(seed, seen.run)
         if seen.undecided:
             undecided.append(seed)
-        if seen.error is not None:
+        if seen.run.error is not None:
             raised.append(seed)
-            error = error or seen.error
+            error = error or seen.run.error
         if seen.verdict is not None:
             failing.append(seed)
             wanted = len(failing) <= smallest_of and (best is None or best.size > 1)
@@ -241,9 +240,8 @@ def _judged(job: _Job, seed: int) -> _Seen:
             violated, found = number, verdict
             break
         undecided = undecided or verdict.status != "ok"
-    error = next((row[5] for row in _exceptions(trace)), None)
     run = Run.of(scenario, trace, verdicts, faults)
-    return _Seen(violated, found, undecided and found is None, error, run)
+    return _Seen(violated, found, undecided and found is None, run)
 
 
 def _shrunk(job: _Job, seed: int, seen: _Seen, runs: int, budget: int) -> Found:
