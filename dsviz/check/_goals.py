@@ -39,16 +39,16 @@ def safe_runs(
     for seed in seeds:
         faults = (*scenario.faults, *(schedule(scenario, seed) if schedule else ()))
         trace = scenario.run(seed, faults)
-        require(not (exception := _exception_note(trace)), f"{when} {exception}".strip())
+        require(not (exception := _exception_note(trace)), f"{when} {exception}")
         verdicts = scenario.judge(trace)
         for verdict in verdicts:
             if verdict.status == "violated":
                 sentence = _names.in_prose(scenario._cast, verdict.sentence)
-                raise NotYet(f"{when} {sentence}".strip())
+                raise NotYet(f"{when} {sentence}")
         evidence.add(seed, Run.of(scenario, trace, verdicts, faults))
         traces.append(trace)
     for position, finding in evidence.checks.doubts.items():
-        require(position in evidence.checks.decided, f"{when} {finding.doubt}".strip())
+        require(position in evidence.checks.decided, f"{when} {finding.doubt}")
     return traces
 
 

@@ -111,8 +111,10 @@ class Runs:
         if not self.exceptions:
             return ""
         seed, exception = self.exceptions[0]
-        runs = runs_of(len(self.exceptions))
-        return f"In {runs}, a node stopped because of its own code. Seed {seed}: {exception}"
+        some = f"In {runs_of(len(self.exceptions))}, a node stopped because of its own code."
+        return _joined(
+            some if len(self.exceptions) < self.count else "", f"Seed {seed}: {exception}"
+        )
 
     def _work(self) -> str:
         if not self.operations.kinds:

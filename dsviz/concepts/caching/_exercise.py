@@ -17,7 +17,7 @@ def goal(app: Node) -> str:
     """Bob's write is acknowledged, no read after that is stale, and the cache is still used."""
     nodes = app, system.LeaseCache(), system.Database()
     busy = demos.price_change(*nodes, reads=range(10, 700, 30))
-    calm = _require_answers(busy, "There are no faults.")
+    calm = _require_answers(busy)
     require(calm.select("deliver", kind="hit"), "No read is served from the cache any more.")
     safe_runs(demos.price_change(*nodes, reads=[10, 62, 200]), range(30), _DELAYS)
     for node, name in (("db", "the database"), ("cache", "the cache")):
@@ -27,7 +27,7 @@ def goal(app: Node) -> str:
     return "Bob's write is acknowledged, and no read after that returns the old price."
 
 
-def _require_answers(scenario: Scenario, when: str) -> Trace:
+def _require_answers(scenario: Scenario, when: str = "") -> Trace:
     trace = run(scenario, when)
     require(succeeded(trace, "write"), f"{when} Bob's write is never acknowledged.")
     reads = [op for op in trace.history() if op.f == "read"]

@@ -18,7 +18,7 @@ _LINKS = (("s1", "mv"), ("mv", "s1"), ("s1", "s2"), ("s2", "s1"))
 def goal(rebalancer: Node) -> str:
     """The bucket moves, and every write is answered and kept, whichever link is slow."""
     move = demos.move_bucket(system.FencedShard(), rebalancer)
-    _require_move(replace(move, checks=()), "There are no faults.")
+    _require_move(replace(move, checks=()))
     for (src, dst), ms, at in product(_LINKS, (6, 15, 35), (60, 69, 80)):
         when = f"From {at} ms, messages from {_NAMES[src]} to {_NAMES[dst]} take {ms} ms longer."
         _require_move(move.branch(Delay(ms, src, dst, at=at, duration=90)), when)
@@ -26,7 +26,7 @@ def goal(rebalancer: Node) -> str:
     return "The bucket moves, and every write is answered and kept."
 
 
-def _require_move(scenario: Scenario, when: str) -> None:
+def _require_move(scenario: Scenario, when: str = "") -> None:
     trace = run(scenario, when)
     require(
         trace.shown("map", "owner")[-1][1] == "s2", f"{when} The bucket never moves to shard 2."

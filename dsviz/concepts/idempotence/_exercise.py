@@ -14,7 +14,7 @@ from dsviz.trace import Message
 _CRASHES = Schedule(("Crash",), count=(1, 2), nodes=("server",), until=0.2)
 _FIRST_CRASH = Crash("server", at=30), Restart("server", at=60)
 _CASES = {
-    "There are no faults.": (),
+    "": (),
     "The response is lost.": (Cut("server", "customer", at=20, duration=100),),
     "The server crashes between its two commits.": _FIRST_CRASH,
     "The server crashes during the payment, and again during the retry.": (

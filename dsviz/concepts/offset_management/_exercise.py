@@ -39,11 +39,11 @@ def _require_exact_commits(trace: Trace, when: str) -> None:
         elif step.sends("commit"):
             committed = step.data.offset
             unfinished = next(offset for offset in count(first) if offset not in finished)
-            said = f"{when} At {step.time:,.0f} ms, the consumer commits {committed!r}".strip()
+            said = f"{when} At {step.time:,.0f} ms, the consumer commits {committed!r}"
             require(isinstance(committed, int), f"{said}, which is not an offset.")
             require(committed <= unfinished, f"{said}, so a crash would skip m{unfinished}.")
             require(
                 committed == unfinished,
                 f"{said}, so a crash would needlessly repeat m{unfinished - 1}.",
             )
-    require(committed == 6, f"{when} The consumer never commits the last record.".strip())
+    require(committed == 6, f"{when} The consumer never commits the last record.")
