@@ -8,7 +8,7 @@ import tomllib
 from functools import cache
 
 from labtools import ROOT
-from lesson_code_support import cells_of, run_cell
+from lesson_code_support import cells_of, code_cells, run_cell
 
 EXERCISES = tomllib.loads((ROOT / "tests/concepts/exercise_attempts.toml").read_text("utf-8"))
 
@@ -55,3 +55,23 @@ def output_of(lesson, source, whole=False):
     with contextlib.redirect_stdout(io.StringIO()) as printed:
         exec(compile(source, file, "exec"), dict(_names(lesson)))
     return printed.getvalue()
+
+
+_PROGRAM = """
+from dsviz._cells.needs import needs
+from dsviz.web.session import Session
+
+code = {code!r}
+session = Session(code, needs(code))
+shown = [session.run(len(code) - 1, source)[0]["text"] for source in (code[-1], {solved!r})]
+print({lesson!r}, *(text.partition(".")[0] for text in shown), sep=": ")
+"""
+
+
+def program_for(lesson):
+    """Return a program for another installation, which prints "LESSON: Not yet: Solved"."""
+    cells = code_cells(notebook_of(lesson))
+    code = list(cells.values())[: list(cells).index(EXERCISES[lesson]["cell"]) + 1]
+    return _PROGRAM.format(
+        code=code, solved=edited(lesson, printed_solution(lesson)), lesson=lesson
+    )

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 from browser_support import Watched
+from exercises_support import EXERCISES, program_for
 from PIL import Image
 from totals import CARDS
 from web_support import QuietServer, build_site, served
@@ -319,6 +320,13 @@ def test_every_unedited_player_keeps_its_captions_in_pyodide(read):
         place = run_instead(page, COUNTS_CAPTIONS.format(code=code, name=name))
         printed = place.locator("pre.text", has_text=name).inner_text()
         assert printed == f"{name} {sum(map(len, runs.values()))}"
+
+
+def test_every_exercise_is_judged_in_pyodide(read):
+    page = read(TRANSACTIONS)
+    for lesson in EXERCISES:
+        printed = run_instead(page, program_for(lesson)).locator("pre.text", has_text=lesson)
+        assert printed.inner_text() == f"{lesson}: Not yet: Solved"
 
 
 def test_two_transactions_are_interleaved_and_their_cycle_is_found(read):

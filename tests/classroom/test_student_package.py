@@ -19,6 +19,7 @@ from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
+from exercises_support import EXERCISES, program_for
 from labtools import ROOT, answers
 from web_support import build_site
 
@@ -486,6 +487,11 @@ for cell in json.loads((notebooks_of("course") / GIVEN).read_bytes())["cells"]:
         print("ran", cell["id"])
 """
     assert "ran e1-reveal" in printed(site, program, "10-cqrs.ipynb")
+
+
+def test_every_exercise_is_judged(site):
+    verdicts = printed(site, "".join(map(program_for, EXERCISES)))
+    assert verdicts.splitlines() == [f"{lesson}: Not yet: Solved" for lesson in EXERCISES]
 
 
 def test_the_course_is_copied_and_trusted(site):
