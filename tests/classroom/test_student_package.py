@@ -490,7 +490,7 @@ for cell in json.loads((notebooks_of("course") / GIVEN).read_bytes())["cells"]:
 
 
 def test_every_exercise_is_judged(site):
-    verdicts = printed(site, "".join(map(program_for, EXERCISES)))
+    verdicts = printed(site, "exec(GIVEN)", "".join(map(program_for, EXERCISES)))
     assert verdicts.splitlines() == [f"{lesson}: Not yet: Solved" for lesson in EXERCISES]
 
 
