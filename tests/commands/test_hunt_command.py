@@ -38,6 +38,14 @@ def test_it_finds_nothing_in_the_mended_twin_and_exits_with_0(capsys):
     )
 
 
+def test_it_says_if_nothing_was_tested_and_still_exits_with_0(capsys):
+    words = ["hunt", "consensus", "--variant", "counts old terms", "--seeds", "1"]
+    assert cli.main(words) == 0
+    assert "counts old terms: Nothing was tested, because" in capsys.readouterr().out
+    assert cli.main([*words, "--json"]) == 0
+    assert json.loads(capsys.readouterr().out)[0]["sentence"].startswith("Nothing was tested")
+
+
 def test_json_can_be_read_and_its_faults_made_again(capsys):
     words = ["hunt", "quorum", "--variant", "inversion", "--seeds", "60", "--json"]
     assert cli.main(words) == 1
