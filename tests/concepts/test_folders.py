@@ -8,6 +8,7 @@ from dsviz.content import lessons
 
 REQUIRED = {"system", "demos", "stops", "playground", "_hunts"}
 OPTIONAL = {"_audits", "cluster", "checks", "pictures", "laws", "_on_call", "_practice", "_views"}
+OPTIONAL |= {"_exercise"}
 #: Algorithms and formats that a lesson shares with its lab or a deep dive.
 SHARED = {
     "14-topic-partitioning": {"partitioners"},

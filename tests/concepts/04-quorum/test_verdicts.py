@@ -74,7 +74,8 @@ def test_experiment_2_fix_holds_in_200_of_200_seeds_and_only_the_fix_does():
     assert len(broken.failing) > len(better.failing) > 0
     assert str(mended) == (
         "The check “linearizable” failed in 0 of 200 runs (0.0%; 95% confidence interval 0.0% to "
-        "1.9%)."
+        "1.9%). The scenario's other checks were not run; pass one as check=. 600 of 800 "
+        "operations succeeded (read and write). In 200 runs, some were unfinished at the end."
     )
 
 
