@@ -89,10 +89,14 @@ def _title(check: Any, empty: Trace) -> str:
 
 
 def unknown_timers(timers: Any, nodes: Iterable[Any]) -> list[str]:
-    """Name the keys of `timers` for which no node has a handler."""
+    """Name the keys of `timers` for which no node has a handler.
+
+    A misspelled limit of 0 only makes the search larger, so it cannot hide a violation.
+    """
     prefix = "on_timer_"
     known = {name[len(prefix) :] for node in nodes for name in dir(node) if name.startswith(prefix)}
-    unknown = set(timers) - known if isinstance(timers, Mapping) else ()
+    limits = timers.items() if isinstance(timers, Mapping) else ()
+    unknown = [name for name, limit in limits if name not in known and limit != 0]
     if not unknown:
         return []
     return [

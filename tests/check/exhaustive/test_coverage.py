@@ -117,6 +117,7 @@ def test_a_timer_that_does_not_exist_is_named():
     assert "The timers are 'begin' and 'timeout'." in str(result)
     assert not result.verdict.ok
     assert exhaust(store(Store), timers={"timeout": 1}).verdict.ok
+    assert exhaust(store(Store), timers={"retry": 0}).verdict.ok
 
 
 class Queue(Node):

@@ -87,8 +87,6 @@ class Case:
     def search(self) -> dict[str, Any]:
         """The arguments of `exhaust` beside the scenario."""
         timers = {"silence": 1, "election": 1, "beat": 0, "again": 0, **self.timers}
-        if not self.clients:  # only they have that timer, and a search names one that is unknown
-            del timers["again"]
         return {
             "invariants": self.invariant,
             "timers": timers,
