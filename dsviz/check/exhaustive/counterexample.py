@@ -38,6 +38,9 @@ class Counterexample:
     def __len__(self) -> int:
         return len(self.steps)
 
+    def __bool__(self) -> bool:
+        return True  # even without steps, when the initial state is the violation
+
     def __str__(self) -> str:
         lines = [f"{number:3}. {step}" for number, step in enumerate(self.steps, 1)]
         return "\n".join([f"{self.sentence} This takes {len(self)} steps:", *lines])

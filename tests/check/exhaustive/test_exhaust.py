@@ -196,6 +196,14 @@ def test_an_error_at_a_restart_is_one_though_the_state_stays_the_same(stages):
     assert len(result.counterexample) == 2
 
 
+def test_a_counterexample_is_true_even_without_steps():
+    scenario = Scenario("idle", {"a": Node()}, 10)
+    found = exhaust(scenario, lambda view: False).counterexample
+    assert found
+    assert len(found) == 0
+    assert not exhaust(scenario, lambda view: True).counterexample
+
+
 def test_a_message_without_a_handler_is_one():
     scenario = Scenario("deaf", {"a": small.Repeater(), "b": Node()}, 100)
     assert "no on_word" in exhaust(scenario).counterexample.sentence
