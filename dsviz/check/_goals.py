@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 from dsviz.check.random_search._runs import Run, Runs
@@ -19,36 +20,50 @@ def require(condition: object, reason: str) -> None:
         raise NotYet(reason)
 
 
-def run(scenario: Any, when: str = "", seed: int = 1) -> Trace:
+@contextmanager
+def extra_test(what_happens: str) -> Iterator[None]:
+    """Introduce the reasons from a case that the cell does not show, unless this is "".
+
+    The cell's own search may well find nothing, and would seem to contradict a bare reason.
+    """
+    try:
+        yield
+    except NotYet as reason:
+        if not what_happens:
+            raise
+        raise NotYet(f"In an extra test, {what_happens}. {reason}") from None
+
+
+def run(scenario: Any, seed: int = 1) -> Trace:
     """Return a run that is `safe_runs` on its own."""
-    return safe_runs(scenario, [seed], when=when)[0]
+    return safe_runs(scenario, [seed])[0]
 
 
 def safe_runs(
     scenario: Any,
     seeds: Iterable[int],
     schedule: Callable[[Any, int], Iterable[Any]] | None = None,
-    when: str = "",
 ) -> list[Trace]:
     """Return the runs that `hunt` would make, so that a goal can see whether they did their work.
 
     Raises `NotYet` if a handler raises an exception, a check is violated, or a check is never
-    decided. `when` is a sentence about a scenario that the learner cannot see.
+    decided.
     """
     traces, evidence = [], Runs()
     for seed in seeds:
         faults = (*scenario.faults, *(schedule(scenario, seed) if schedule else ()))
         trace = scenario.run(seed, faults)
-        require(not (exception := _exception_note(trace)), f"{when} {exception}")
+        require(not (exception := _exception_note(trace)), exception)
         verdicts = scenario.judge(trace)
-        for verdict in verdicts:
-            if verdict.status == "violated":
-                sentence = _names.in_prose(scenario._cast, verdict.sentence)
-                raise NotYet(f"{when} {sentence}")
+        if any(verdict.status == "violated" for verdict in verdicts):
+            # A check can use the nodes' display names only in a run with views, which is slower.
+            named = scenario.judge(scenario.run(seed, faults, views=True))
+            first = next(one for one in (*named, *verdicts) if one.status == "violated")
+            raise NotYet(_names.in_prose(scenario._cast, first.sentence))
         evidence.add(seed, Run.of(scenario, trace, verdicts, faults))
         traces.append(trace)
     for position, finding in evidence.checks.doubts.items():
-        require(position in evidence.checks.decided, f"{when} {finding.doubt}")
+        require(position in evidence.checks.decided, finding.doubt)
     return traces
 
 

@@ -22,7 +22,7 @@ def verdict_on(lesson: str, *answer: Any) -> str:
     try:
         return f"Solved. {goal(*answer)}"
     except NotYet as reason:
-        return f"Not yet. {str(reason).strip()}"  # it begins with a space if `when` is empty
+        return f"Not yet. {reason}"
     except Exception as error:  # in a function of the learner's, or because of what one returned
         frames = own_frames(error)
         own = [frame for frame in frames if not Path(frame.filename).is_relative_to(_PACKAGE)]

@@ -50,6 +50,15 @@ def test_a_wrong_answer_is_told_why(lesson, attempt):
     assert attempt["reason"] in verdict
 
 
+def test_only_a_reason_that_the_cell_does_not_show_is_from_an_extra_test():
+    lesson = "05-idempotence"
+    hidden = output_of(lesson, edited(lesson, "if False:"), whole=True)
+    assert hidden.startswith("Not yet. In an extra test, the response is lost. The customer ")
+    assert "No violation found" in hidden
+    for lesson in ("05-idempotence", "13-producer-batching"):
+        assert "extra test" not in output_of(lesson, starter(lesson))
+
+
 @pytest.mark.parametrize("lesson", [one for one in EXERCISES if one not in VALUES])
 def test_an_exception_is_the_reason_with_its_line(lesson):
     marked = EXERCISES[lesson]["marked"]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dsviz.check._goals import require, run, safe_runs, succeeded
+from dsviz.check._goals import extra_test, require, run, safe_runs, succeeded
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.concepts.caching import demos, system
 from dsviz.sim.faults import Delay
@@ -19,17 +19,18 @@ def goal(app: Node) -> str:
     busy = demos.price_change(*nodes, reads=range(10, 700, 30))
     calm = _require_answers(busy)
     require(calm.select("deliver", kind="hit"), "No read is served from the cache any more.")
-    safe_runs(demos.price_change(*nodes, reads=[10, 62, 200]), range(30), _DELAYS)
+    with extra_test("messages between app server 2 and the database are delayed at random"):
+        safe_runs(demos.price_change(*nodes, reads=[10, 62, 200]), range(30), _DELAYS)
     for node, name in (("db", "the database"), ("cache", "the cache")):
         for ms in (40, 200):
-            when = f"Messages from app server 2 to {name} take {ms} ms longer."
-            _require_answers(busy.branch(Delay(ms, "app2", node)), when)
+            with extra_test(f"messages from app server 2 to {name} are delayed by {ms} ms"):
+                _require_answers(busy.branch(Delay(ms, "app2", node)))
     return "Bob's write is acknowledged, and no read after that returns the old price."
 
 
-def _require_answers(scenario: Scenario, when: str = "") -> Trace:
-    trace = run(scenario, when)
-    require(succeeded(trace, "write"), f"{when} Bob's write is never acknowledged.")
+def _require_answers(scenario: Scenario) -> Trace:
+    trace = run(scenario)
+    require(succeeded(trace, "write"), "Bob's write is never acknowledged.")
     reads = [op for op in trace.history() if op.f == "read"]
-    require(all(op.status == "ok" for op in reads), f"{when} One of Ann's reads is not answered.")
+    require(all(op.status == "ok" for op in reads), "One of Ann's reads is not answered.")
     return trace

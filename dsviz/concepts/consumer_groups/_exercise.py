@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from dsviz.check._goals import require, run, showing
+from dsviz.check._goals import extra_test, require, run, showing
 from dsviz.concepts.consumer_groups import cluster
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
-from dsviz.trace import Message
+from dsviz.trace import Message, Trace
 
 #: Writer, partition, offset, and a generation that says nothing about which write is newer.
 _WRITES = (
@@ -46,14 +46,23 @@ def goal(database: type[cluster.Database]) -> str:
     """After each write, the database holds the partition's furthest result."""
     nodes = {"c1": _Biller(), "c2": _Biller(), "db": showing(database, "rows")()}
     trace = run(Scenario("Writes", nodes, _EVERY_MS * len(_WRITES), Network(5)))
-    furthest: dict[str, int] = {}
-    for turn, (_, partition, offset, generation) in enumerate(_WRITES):
-        rows = [rows for at, rows in trace.shown("db", "rows") if at < _EVERY_MS * (turn + 1)][-1]
-        held, before = rows.get(partition, [None])[0], furthest.get(partition, 0)
-        write = f"write for {partition} with offset {offset} and generation {generation}"
-        if offset < before:
-            require(held == before, f"The database holds {before}, and a {write} replaces that.")
-        else:
-            require(held == offset, f"A {write} is the furthest so far, but is not stored.")
-        furthest[partition] = max(before, offset)
+    with extra_test("two billers write with unreliable generations"):
+        _require_furthest_results(trace)
     return "A result never goes backward, whatever the generation says, and new ones are stored."
+
+
+def _require_furthest_results(trace: Trace) -> None:
+    furthest: dict[str, tuple[int, str]] = {}
+    for turn, (writer, partition, offset, generation) in enumerate(_WRITES):
+        rows = [rows for at, rows in trace.shown("db", "rows") if at < _EVERY_MS * (turn + 1)][-1]
+        held = rows.get(partition, [None])[0]
+        before, owner = furthest.get(partition, (0, writer))
+        write = (
+            f"Biller {writer[1]} writes offset {offset} of {partition} in generation {generation}"
+        )
+        if offset < before:
+            newer = f"biller {owner[1]}'s newer result, for offset {before}"
+            require(held == before, f"{write}, and that overwrites {newer}.")
+        else:
+            require(held == offset, f"{write}. That is the newest result, but it is not stored.")
+            furthest[partition] = offset, writer

@@ -19,6 +19,7 @@ def goal(rate: Any, service: Node, read_model: Node) -> str:
         scenario = replace(demos.long_import(service, read_model, rate), checks=())
         return len(checks.missed(run(scenario)))
 
-    require(not missed(rate), f"At {rate:g} events per second, the backlog makes lookups miss.")
+    reason = f"At {rate:g} events per second, the backlog grows, and some lookups miss their order."
+    require(not missed(rate), reason)
     require(missed(rate + 1), "No lookup misses its order, but the import could be faster.")
     return f"No lookup misses at {rate:g} events per second, and some do at {rate + 1:g}."

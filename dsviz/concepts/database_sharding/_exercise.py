@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import product
 
-from dsviz.check._goals import require, run, safe_runs
+from dsviz.check._goals import extra_test, require, run, safe_runs
 from dsviz.concepts.database_sharding import demos, system
 from dsviz.sim.faults import Delay
 from dsviz.sim.node import Node
@@ -20,16 +20,15 @@ def goal(rebalancer: Node) -> str:
     move = demos.move_bucket(system.FencedShard(), rebalancer)
     _require_move(replace(move, checks=()))
     for (src, dst), ms, at in product(_LINKS, (6, 15, 35), (60, 69, 80)):
-        when = f"From {at} ms, messages from {_NAMES[src]} to {_NAMES[dst]} take {ms} ms longer."
-        _require_move(move.branch(Delay(ms, src, dst, at=at, duration=90)), when)
+        link = f"messages from {_NAMES[src]} to {_NAMES[dst]}"
+        with extra_test(f"{link} are delayed by {ms} ms, starting at {at} ms"):
+            _require_move(move.branch(Delay(ms, src, dst, at=at, duration=90)))
     safe_runs(move, range(50), demos.DELAYS)
     return "The bucket moves, and every write is answered and kept."
 
 
-def _require_move(scenario: Scenario, when: str = "") -> None:
-    trace = run(scenario, when)
-    require(
-        trace.shown("map", "owner")[-1][1] == "s2", f"{when} The bucket never moves to shard 2."
-    )
+def _require_move(scenario: Scenario) -> None:
+    trace = run(scenario)
+    require(trace.shown("map", "owner")[-1][1] == "s2", "The bucket never moves to shard 2.")
     waiting = [op.value for op in trace.history() if op.f == "write" and op.status != "ok"]
-    require(not waiting, f"{when} These writes are never answered: {', '.join(waiting)}.")
+    require(not waiting, f"These writes are never answered: {', '.join(waiting)}.")

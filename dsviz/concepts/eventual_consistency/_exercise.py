@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dsviz.check._goals import safe_runs
+from dsviz.check._goals import extra_test, safe_runs
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.concepts.eventual_consistency import cluster, demos
 from dsviz.sim.node import Client, Op
@@ -19,5 +19,6 @@ def goal(counter: type[Any]) -> str:
     work = [Op("like", "x", to=name, at=100 + 110 * i) for i, name in enumerate("aabacbabcaa")]
     work += [Op("read", "x", to=name, at=4000) for name in cluster.SITES]
     more = likes.with_nodes(fans=Client(operations=tuple(work)))
-    safe_runs(more, range(60), _GOSSIP_FAULTS, "Gossip is delayed, repeated and reordered.")
+    with extra_test("gossip is delayed, repeated and reordered"):
+        safe_runs(more, range(60), _GOSSIP_FAULTS)
     return "Every like counts once, even if gossip is delayed, repeated or reordered."

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import replace
 
-from dsviz.check._goals import run, safe_runs
+from dsviz.check._goals import extra_test, run, safe_runs
+from dsviz.check.random_search.found import count_of
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.exactly_once import cluster, demos, system
 from dsviz.trace import Message, Trace
@@ -25,15 +26,17 @@ def goal(processor: cluster.BaseProcessor) -> str:
     """Each click causes exactly one email, including a person's second click."""
     emails = demos.Cluster(system.Coordinator(), system.Partition()).emails(processor)
     run(emails)
-    safe_runs(emails, range(50), demos.P1_CRASHES, "Biller 1 crashes.")
+    safe_runs(emails, range(50), demos.P1_CRASHES)
     repeated = emails.with_nodes(**{"in": cluster.Input(values=_CLICKS)})
     repeated = replace(repeated, duration=900, checks=(_one_email_per_click,))
-    run(repeated)
     early = replace(demos.P1_CRASHES, until=0.18)  # a restart after the takeover would fence both
-    safe_runs(repeated, range(10), early, "Biller 1 crashes.")
+    with extra_test("Ann clicks three times, Cy twice and Bob once"):
+        run(repeated)
+    with extra_test("Ann clicks three times, Cy twice and Bob once, and biller 1 crashes"):
+        safe_runs(repeated, range(10), early)
     rebatched = emails.with_nodes(**{"in": _Rebatching()})
-    when = "Biller 1 crashes, and the same records then arrive in smaller batches."
-    safe_runs(replace(rebatched, duration=900), range(10), early, when)
+    with extra_test("biller 1 crashes, and the same records then arrive in smaller batches"):
+        safe_runs(replace(rebatched, duration=900), range(10), early)
     return "Each click causes exactly one email, whichever biller processes it."
 
 
@@ -41,6 +44,6 @@ def _one_email_per_click(trace: Trace) -> Verdict:
     sent = Counter(trace.shown("mail", "sent")[-1][1])
     for person, clicks in Counter(_CLICKS).items():
         if sent[person] != clicks:
-            sentence = f"Clicks by {person}: {clicks}. Emails to {person}: {sent[person]}."
+            sentence = f"{person} gets {count_of(sent[person], 'email')} instead of {clicks}."
             return Verdict("one email per click", "violated", sentence)
     return Verdict("one email per click", "ok", "Each click caused one email.")

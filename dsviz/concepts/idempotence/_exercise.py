@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.check._goals import require, run, safe_runs
+from dsviz.check._goals import extra_test, require, run, safe_runs
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.concepts.idempotence import demos, system
 from dsviz.sim.faults import Crash, Cut, Restart
@@ -15,14 +15,14 @@ _CRASHES = Schedule(("Crash",), count=(1, 2), nodes=("server",), until=0.2)
 _FIRST_CRASH = Crash("server", at=30), Restart("server", at=60)
 _CASES = {
     "": (),
-    "The response is lost.": (Cut("server", "customer", at=20, duration=100),),
-    "The server crashes between its two commits.": _FIRST_CRASH,
-    "The server crashes during the payment, and again during the retry.": (
+    "the response is lost": (Cut("server", "customer", at=20, duration=100),),
+    "the server crashes between its two commits": _FIRST_CRASH,
+    "the server crashes during the payment, and again during the retry": (
         *_FIRST_CRASH,
         Crash("server", at=230),
         Restart("server", at=260),
     ),
-    "The response is lost, and then the server restarts.": (
+    "the response is lost, and then the server restarts": (
         Cut("server", "customer", at=20, duration=100),
         Crash("server", at=130),
         Restart("server", at=160),
@@ -44,15 +44,15 @@ def goal(server: Node) -> str:
     """The payment is made once and confirmed, with two commits."""
     payment = demos.one_payment(system.Customer(), server)
     safe_runs(payment, range(50), _CRASHES)
-    for when, faults in _CASES.items():
-        trace = run(payment.branch(*faults), when)
-        is_paid = trace.shown("customer", "status")[-1][1] == "paid"
-        require(is_paid, f"{when} The customer keeps retrying, and never gets a confirmation.")
-    when = "The customer makes a second payment with a new key, and the server crashes during it."
+    for what_happens, faults in _CASES.items():
+        with extra_test(what_happens):
+            is_paid = run(payment.branch(*faults)).shown("customer", "status")[-1][1] == "paid"
+            require(is_paid, "The customer keeps retrying, and never gets a confirmation.")
     twice = replace(payment.with_nodes(customer=_PaysTwice()), checks=())
-    trace = run(twice.branch(Crash("server", at=110), Restart("server", at=140)), when)
-    entries = demos.ledger_entries(trace)
-    require(entries == 2, f"{when} Entries in the ledger: {entries}, instead of 2.")
+    with extra_test("the server crashes during a second payment, which has a new key"):
+        trace = run(twice.branch(Crash("server", at=110), Restart("server", at=140)))
+        entries = demos.ledger_entries(trace)
+        require(entries == 2, f"The ledger should have 2 entries, but it has {entries}.")
     commits = len(run(payment).select("synced", "server"))
     require(
         commits >= 2, "The server must commit the key before its slow work, and again after it."

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from dsviz.check._goals import require, run, safe_runs
+from dsviz.check._goals import extra_test, require, run, safe_runs
 from dsviz.check.random_search.reduce import operations_of
 from dsviz.concepts.leader_follower_replication import demos, system
 from dsviz.sim.faults import Partition
@@ -26,6 +26,6 @@ def goal(choose: Callable[[dict[str, int]], Any]) -> str:
     for writes in (1, 15):
         writer = OpenLoop(operations=operations_of(promotion.nodes["c"])[:writes])
         for behind, name in zip(demos.FOLLOWERS, "BC", strict=True):
-            scenario = promotion.with_nodes(c=writer).branch(Partition((behind,)))
-            run(scenario, f"Server {name} is cut off from the start.")
+            with extra_test(f"server {name} is cut off from the start"):
+                run(promotion.with_nodes(c=writer).branch(Partition((behind,))))
     return "The follower that you choose always has every acknowledged write."

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dsviz.check._goals import require, run, showing
+from dsviz.check._goals import extra_test, require, run, showing
 from dsviz.concepts.log_based_storage import demos
 from dsviz.errors import listed
 from dsviz.sim.faults import Crash, PowerLoss, Restart
@@ -20,10 +20,10 @@ def goal(tree: Node) -> str:
     changes = {round(event.time) for event in calm.select(("write", "synced"))}
     for at in sorted({time + shift for time in changes if time > 45 for shift in (-0.5, 0.5)}):
         for what, fault in (("crashes", Crash("s", at)), ("loses power", PowerLoss(("s",), at))):
-            when = f"The database {what} at {at:g} ms."
-            run(scenario.branch(fault, Restart("s", at + 5)), when)
+            with extra_test(f"the database {what} at {at:g} ms"):
+                run(scenario.branch(fault, Restart("s", at + 5)))
     left = calm.shown("s", "obsolete")[-1][1]
-    require(not left, f"The disk keeps growing, because it still has {listed(left)}.")
+    require(not left, f"These obsolete files are never deleted: {listed(left)}.")
     return "No crash or power loss loses data, and the obsolete files are deleted."
 
 
@@ -33,4 +33,4 @@ def _obsolete(tree: Any) -> list[str]:
     names = (f"#{number}" for number in range(1, tree.last_number + 1))
     left = [f"SSTable {name}" for name in names if name not in live and tree.disk.read(name)]
     has_old_log = len(tree.disk.read("wal", default=())) > tree.memtable_limit
-    return [*left, "the log of a memtable that was flushed"] if has_old_log else left
+    return [*left, "the old WAL"] if has_old_log else left

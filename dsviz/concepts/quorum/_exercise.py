@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.check._goals import require, safe_runs, succeeded
+from dsviz.check._goals import extra_test, require, safe_runs, succeeded
 from dsviz.concepts.quorum import demos, system
 from dsviz.sim.node import Node
 from dsviz.trace import Trace
@@ -13,14 +13,14 @@ from dsviz.trace import Trace
 def goal(coordinator: Node) -> str:
     """Every run is linearizable, every read is answered, and some take one round trip."""
     racing = demos.Store(system.Replica).racing_reads(coordinator)
-    when = "Two reads race after a write has reached only one replica."
-    for trace in safe_runs(racing, range(200), when=when):
-        require(succeeded(trace, "read") == 2, f"{when} One of them is never answered.")
-    when = "Every replica receives every write."
-    calm = safe_runs(replace(racing, faults=()), range(10), when=when)
-    for trace in calm:
-        require(succeeded(trace, "read") == 2, f"{when} A read is never answered.")
-    require(any(map(_skips_a_repair, calm)), f"{when} Yet every read still waits for a repair.")
+    racing = demos._TEAM(replace(racing, checks=(demos._one_copy,)))  # which names the readers
+    for trace in safe_runs(racing, range(200)):
+        require(succeeded(trace, "read") == 2, "One of the two reads is never answered.")
+    with extra_test("the write reaches all three replicas"):
+        calm = safe_runs(replace(racing, faults=()), range(10))
+        for trace in calm:
+            require(succeeded(trace, "read") == 2, "One of the two reads is never answered.")
+        require(any(map(_skips_a_repair, calm)), "Even then, no read skips the repair.")
     return "Every run is linearizable, and reads with nothing to repair take one round trip."
 
 

@@ -24,7 +24,7 @@ def goal(producer: Any) -> str:
     homes = {key: first.partition_for(key, 1) for key in demos._CROWD}
     for key, home in homes.items():
         exists = isinstance(home, int) and 0 <= home < _PARTITIONS
-        require(exists, f"{key} goes to partition {home!r}, but there are only 0 to 11.")
+        require(exists, f"{key} goes to partition {home!r}, but the partitions are 0 to 11.")
     sample = demos._CROWD[:40]
     for key in sample:
         for number in (2, 3, 4, 100):
@@ -40,5 +40,6 @@ def goal(producer: Any) -> str:
     for key, home in homes.items():
         require(key == _HOT or home != homes[_HOT], f"{key} still waits behind {_HOT}.")
     busiest = demos.busiest(first)
-    require(busiest <= _HOT_RATE, f"Another partition now receives {busiest:,} records per second.")
+    reason = f"Another partition receives {busiest:,} records per second, but the goal is 1,250."
+    require(busiest <= _HOT_RATE, reason)
     return f"{_HOT} has a partition to itself, and every key keeps its order."

@@ -11,14 +11,17 @@ from dsviz.concepts.transactions import cluster, demos, system
 
 def goal(booking: cluster.Session) -> str:
     """Every interleaving books the room exactly once."""
+    bookings = []
     for order in demos.interleavings(4):
         # The further turns let a longer transaction finish.
         scenario = demos.interleave(system.RepeatableRead(), {}, booking, booking, order + "AB" * 4)
-        when = f"Ann (A) and Bob (B) take turns in the order {order}."
-        history = transactions(run(replace(scenario, checks=()), when))
-        booked = sum(txn.committed and _books(txn) for txn in history)
-        require(booked < 2, f"{when} Both of them book the room.")
-        require(booked, f"{when} Neither of them books the room.")
+        history = transactions(run(replace(scenario, checks=())))
+        bookings.append(sum(txn.committed and _books(txn) for txn in history))
+    twice, never = sum(count > 1 for count in bookings), bookings.count(0)
+    require(
+        not twice, f"In {twice} of {len(bookings)} interleavings, Ann and Bob both book the room."
+    )
+    require(not never, f"In {never} of {len(bookings)} interleavings, nobody books the room.")
     return "Every interleaving books the room exactly once."
 
 

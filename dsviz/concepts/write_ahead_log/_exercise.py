@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from dsviz.check._goals import require, run
+from dsviz.check._goals import extra_test, require, run
 from dsviz.concepts.write_ahead_log import demos
 from dsviz.sim.faults import BitRot
 from dsviz.sim.scenario import Scenario
@@ -16,18 +16,21 @@ _TRANSFERS = [(at, "A", "B", 5) for at in (30, 60, 62, 64, 100)]
 
 def goal(database: Any) -> str:
     """A log whose damage had been synced is refused, and every torn log is recovered."""
-    _require_refusal(demos.corrupt_log(database), "The second of three durable records is corrupt.")
+    _require_refusal(demos.corrupt_log(database))
     for place, record in (("first", 0), ("third", 2)):
         faults = [BitRot("db", "wal 1", at=130, record=record, byte=27), *demos._outage(140)]
         scenario = demos._bank("A corrupt log", database, _TRANSFERS, faults)
-        _require_refusal(scenario, f"The {place} of five durable records is corrupt.")
+        with extra_test(f"the {place} of five durable records is corrupt"):
+            _require_refusal(scenario)
     transfers = [(at, "A", "B", 5) for at in (30, 50, 70, 90, 110, 113)]
     longer = demos._bank("A torn log", database, transfers, demos._outage(120, torn=True))
     for torn, records in ((demos.torn_log(database), "three"), (longer, "six")):
-        when = f"The power fails while the last two of {records} records are being synced."
-        for seed in range(20):
-            require(not _refuses(torn.run(seed)), f"{when} The database refuses that torn log.")
-            run(torn, when, seed)
+        with extra_test(
+            f"the power fails while the last two of {records} records are being synced"
+        ):
+            for seed in range(20):
+                require(not _refuses(torn.run(seed)), "The database refuses that torn log.")
+                run(torn, seed)
     return "The database refuses a corrupt log, and starts with a torn one."
 
 
@@ -39,7 +42,7 @@ def _refuses(trace: Trace) -> bool:
     )
 
 
-def _require_refusal(scenario: Scenario, when: str) -> None:
+def _require_refusal(scenario: Scenario) -> None:
     trace = scenario.run(1)
-    problem = _exception_note(trace) or "The database starts, and has lost transfers."
-    require(_refuses(trace), f"{when} {problem}")
+    starts = "The database starts with the corrupt log, and loses transfers."
+    require(_refuses(trace), _exception_note(trace) or starts)

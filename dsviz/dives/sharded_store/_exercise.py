@@ -29,5 +29,6 @@ def goal(stored_key: Callable[[int], Any], server: splitting.BaseServer) -> str:
         reason = f"Key {key} does not get the same number again, so it could not be read back."
         require(stored_key(key) == stored, reason)
     done = splitting.throughput(run(splitting.overload(server, list(owners))))
-    require(done >= _GOAL, f"One server still gets most of the keys: {done} requests per second.")
+    reason = f"One server still gets most of the requests, so only {done} are completed per second."
+    require(done >= _GOAL, reason)
     return "Both servers share the work, and no two keys collide."
