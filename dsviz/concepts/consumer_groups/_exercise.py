@@ -45,9 +45,9 @@ class _Biller(Node):
 def goal(database: type[cluster.Database]) -> str:
     """After each write, the database holds the partition's furthest result."""
     nodes = {"c1": _Biller(), "c2": _Biller(), "db": showing(database, "rows")()}
-    trace = run(Scenario("Writes", nodes, _EVERY_MS * len(_WRITES), Network(5)))
+    writes = Scenario("Writes", nodes, _EVERY_MS * len(_WRITES), Network(5))
     with extra_test("two billers write with unreliable generations"):
-        _require_furthest_results(trace)
+        _require_furthest_results(run(writes))
     return "A result never goes backward, whatever the generation says, and new ones are stored."
 
 
