@@ -55,7 +55,7 @@ def test_only_a_reason_that_the_cell_does_not_show_is_from_an_extra_test():
     hidden = output_of(lesson, edited(lesson, "if False:"), whole=True)
     assert hidden.startswith("Not yet. In an extra test, the response is lost. The customer ")
     assert "No violation found" in hidden
-    for lesson in ("05-idempotence", "13-producer-batching"):
+    for lesson in ("05-idempotence", "13-producer-batching", "23-caching"):
         assert "extra test" not in output_of(lesson, starter(lesson))
 
 

@@ -19,8 +19,7 @@ def goal(app: Node) -> str:
     busy = demos.price_change(*nodes, reads=range(10, 700, 30))
     calm = _require_answers(busy)
     require(calm.select("deliver", kind="hit"), "No read is served from the cache any more.")
-    with extra_test("messages between app server 2 and the database are delayed at random"):
-        safe_runs(demos.price_change(*nodes, reads=[10, 62, 200]), range(30), _DELAYS)
+    safe_runs(demos.price_change(*nodes, reads=[10, 62, 200]), range(30), _DELAYS)
     for node, name in (("db", "the database"), ("cache", "the cache")):
         for ms in (40, 200):
             with extra_test(f"messages from app server 2 to {name} are delayed by {ms} ms"):

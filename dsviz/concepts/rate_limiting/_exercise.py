@@ -15,7 +15,7 @@ def goal(backend: Node) -> str:
     share = checks.succeeded(trace, "users", 6000)
     later = [op.status for op in trace.history() if (op.call_ms or 0) >= 6000 and op.return_ms]
     fates = f"{later.count('info')} time out, and {later.count('fail')} are rejected"
-    require(share > 95, f"Of the {len(later)} requests after 6 s, {fates}.")
+    require(share > 95, f"Too few requests after 6 s succeed: {fates}.")
     with extra_test("80 requests per second keep the queue full"):
         crowded = run(demos.crowd(system.Gateway(), backend, per_s=80, until=3000))
         late = sum(op.status == "info" for op in crowded.history() if op.return_ms)
