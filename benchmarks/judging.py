@@ -18,7 +18,7 @@ from dsviz.check.linearizability_search.parts import objects
 from dsviz.check.linearizability_search.race import Budget, Race
 from dsviz.check.model import Model
 from dsviz.check.models import cas_register
-from dsviz.history import History, Operation
+from dsviz.trace._history import History, Operation
 
 Judge = Callable[[History, Model], object]
 

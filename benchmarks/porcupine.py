@@ -17,7 +17,7 @@ from typing import Any
 
 from dsviz.check.model import prepared
 from dsviz.check.models import cas_register
-from dsviz.history import Operation
+from dsviz.trace._history import Operation
 
 MODULE = "github.com/anishathalye/porcupine@v1.3.1"
 SOURCE = Path(__file__).with_name("porcupine") / "main.go"

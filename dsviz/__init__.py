@@ -11,8 +11,6 @@ from importlib import import_module
 from types import ModuleType
 from typing import Any
 
-from dsviz import old_names
-
 __version__ = "0.12.0"
 
 _FAULTS = (
@@ -63,7 +61,7 @@ __all__ = sorted([*_HOME, "__version__"])
 
 
 def __getattr__(name: str) -> Any:
-    if name in _MODULES or name in old_names.MODULES:
+    if name in _MODULES:
         return import_module(f"dsviz.{name}")
     if name not in _HOME:
         raise AttributeError(
@@ -106,4 +104,3 @@ class _Names(ModuleType):
 
 
 sys.modules[__name__].__class__ = _Names
-old_names.install()

@@ -10,7 +10,7 @@ from typing import Any
 
 from dsviz.check.model import Model
 from dsviz.check.models import cas_register, key_value, register
-from dsviz.history import History, Operation
+from dsviz.trace._history import History, Operation
 
 
 @dataclass(frozen=True)

@@ -8,12 +8,12 @@ import pytest
 from matplotlib.path import Path
 
 from dsviz import Client, Crash, Network, Node, Op, Partition, Player, Scenario, views
+from dsviz.concepts._targets import hunting_grounds, targets
 from dsviz.concepts.consensus import demos, system
 from dsviz.draw.frames import columns, frame
 from dsviz.draw.layout import RING_LEFT, layout
 from dsviz.draw.stage import Stage, spread
 from dsviz.draw.walls import boundary
-from dsviz.targets import hunting_grounds, targets
 
 
 def raft():

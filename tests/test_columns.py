@@ -8,9 +8,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from benchmarks import messages
-from dsviz.columns import Columns
 from dsviz.sim.faults import Corrupt, Duplicate, Loss, Pause, PowerLoss, Restart
 from dsviz.trace import Trace
+from dsviz.trace._columns import Columns
 
 FAULTS = (
     Loss(0.1),

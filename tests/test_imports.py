@@ -181,7 +181,7 @@ def test_the_package_imports_modules_from_where_they_are():
 
 def test_an_alias_is_found():
     assert is_alias("dsviz.history")
-    assert is_alias("dsviz.history.History")
+    assert is_alias("dsviz.trace._history.History")
     assert not is_alias("dsviz.trace.Trace")
 
 

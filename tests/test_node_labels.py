@@ -4,13 +4,13 @@ import pytest
 from labels_support import assert_the_mark_moves, leaders, status
 
 from dsviz import Client, Crash, DsvizError, Node, Restart, Scenario, views
+from dsviz.concepts._targets import hunting_grounds, targets
 from dsviz.dives.message_log import runs as message_log
 from dsviz.dives.ordering_service import runs as ordering_service
 from dsviz.dives.replicated_database import runs as database
 from dsviz.dives.sharded_store import runs as sharded_store
 from dsviz.dives.stream_processor import runs as stream_processor
 from dsviz.dives.stream_processor.job import Job
-from dsviz.targets import hunting_grounds, targets
 
 
 class Broker(Node):

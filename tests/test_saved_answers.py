@@ -11,7 +11,7 @@ import nbformat
 import pytest
 
 from dsviz import content, lesson
-from dsviz.options import id_of, options, released
+from dsviz.answers._options import id_of, options, released
 from dsviz.widgets.kit.interview import RUBRIC, Interview
 from dsviz.widgets.kit.progress import _lab_progress, progress
 

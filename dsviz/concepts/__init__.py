@@ -9,8 +9,6 @@ from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 
-from dsviz.old_names import MODULES
-
 FOLDER = Path(__file__).parent
 
 
@@ -40,4 +38,4 @@ def module_in(folder: Path, module: str) -> ModuleType | None:
     path = folder / module
     name = f"{folder.parent.name}.{folder.name}.{module}"
     exists = path.with_suffix(".py").is_file() or (path / "__init__.py").is_file()
-    return import_module(f"dsviz.{name}") if exists or name in MODULES else None
+    return import_module(f"dsviz.{name}") if exists else None

@@ -6,15 +6,13 @@ import json
 import os
 from collections.abc import Callable
 from contextlib import suppress
-from functools import cache
-from importlib import import_module, invalidate_caches
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
 import anywidget  # the stand-in, as the next one
 import ipywidgets
 
-from dsviz import old_names
 from dsviz.answers import current
 from dsviz.content import content, lessons
 from dsviz.errors import DsvizError
@@ -47,21 +45,6 @@ def _preload() -> None:
     leave_out_pictures()
     for name in (*_COMMON, *_FOR_LABS):
         import_module(f"dsviz.{name}")
-
-
-def _download_on_demand(fetch: Callable[[], bool]) -> None:
-    """Have `fetch` add ``dsviz/withdrawn/`` when an old link or notebook first needs it."""
-
-    @cache  # but a failure is tried again
-    def download() -> None:
-        if not fetch():
-            raise DsvizError(
-                "this needs code from an earlier version of the course, which could not be "
-                "downloaded; check your connection, and try again"
-            )
-        invalidate_caches()
-
-    old_names._download = download
 
 
 class Page:

@@ -14,7 +14,6 @@ from typing import Any
 from nbconvert.filters import Highlight2HTML
 from nbconvert.filters.markdown_mistune import markdown2html_mistune
 
-from dsviz import old_names
 from dsviz._cells.needs import needs
 from dsviz._covers import covers
 from dsviz.authoring.plumbing import defines_code
@@ -33,7 +32,6 @@ ELSEWHERE = re.compile(r"dsviz\.(engines|doctor)|^(check|on_call_\w+)\(", re.MUL
 #: Functions whose widgets show what the reader has answered, on this visit or before.
 #: Lesson 22 has an `on_call` of its own, whose first argument is a class.
 KEPT = re.compile(r'\b(predict|reveal|quiz|missions|interview|run_book|practice)\(|\bon_call\([")]')
-_RETIRED = old_names._load("_players")
 #: The map needs networkx, which its pages lack: its first state holds all that it can show.
 MAP = "concept_map("
 #: Cells whose widget says everything that their code does.
@@ -73,10 +71,7 @@ class Lesson:
 
     def __init__(self, notebook: Path, cells: list[Cell] | None = None) -> None:
         self.cells = cells_of(notebook) if cells is None else cells
-        self.cells = [
-            *(one for one in self.cells if not _is_jupyter_only(one)),
-            *_RETIRED.retired_cells(notebook.relative_to(ROOT).as_posix()),
-        ]
+        self.cells = [one for one in self.cells if not _is_jupyter_only(one)]
         self.name = notebook.stem
         self._covers = covers(self.cells)
         self.code = [_source(cell) for cell in self.cells if cell["cell_type"] == "code"]
@@ -136,16 +131,13 @@ class Lesson:
             title = escape(re.split(r"\.\s|\n", source)[0].removeprefix("# "))
         code = f"<details{opened}><summary>{title}</summary>{coloured(source)}{tools}</details>"
         parts = [] if MAP in source or ASKS.search(source) else [code]
-        retired = cell["metadata"].get("retired", False)
-        if retired:
-            parts.insert(0, f'<p class="told">{_RETIRED.NOTE}</p>')
         if number in self.elsewhere:
             told = RECORDED if cell["outputs"] else NOT_HERE
             parts.append(f'<p class="told">{told}</p>')
         if hidden:
             parts.append('<button type="button" class="reveal">Show what happens</button>')
         parts.append(f'<div class="outputs">{self._outputs(cell, number)}</div>')
-        kinds = "cell" + " hidden" * hidden + " retired hidden" * retired
+        kinds = "cell" + " hidden" * hidden
         kinds += " teaching" * defines_code(source)
         marks = f'class="{kinds}" id="{_anchor(cell)}" data-cell="{number}"'
         marks += ' data-kept="yes"' if KEPT.search(source) else ""

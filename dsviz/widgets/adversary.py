@@ -14,7 +14,6 @@ from functools import cached_property
 from html import escape
 from typing import Any
 
-from dsviz import old_names
 from dsviz._what_if.run import WhatIf
 from dsviz.answers import answer, keep
 from dsviz.concepts import name_of, part
@@ -151,10 +150,7 @@ def _linked(given: Challenge, link: str) -> Challenge:
 
 
 def _read(lesson: str, version: int) -> Challenge:
-    folder = (
-        old_names._path("concepts") / name_of(lesson) if version == 1 else file_of(lesson).parent
-    )
-    text = (folder / "challenge.toml").read_text(encoding="utf-8")
+    text = file_of(lesson).read_text(encoding="utf-8")
     try:
         data: dict[str, Any] = tomllib.loads(text)
         data |= {name: tuple(data[name]) for name in ("kinds", "nodes") if name in data}

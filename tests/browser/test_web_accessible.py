@@ -9,7 +9,7 @@ from browser_support import Watched
 from web_support import ROOT, build_site, code_in, served
 
 from benchmarks.lab_page import LabPage, checks_of
-from dsviz._steps import FIRST_LAB, steps_of
+from dsviz.content._steps import FIRST_LAB, steps_of
 
 LESSON, SHEET = "course/22-transactions.html", "review/22-transactions.html"
 ON_CALL = "course/on-your-own/on-call.html"

@@ -17,7 +17,7 @@ from selenium.webdriver import Keys
 from web_support import ROOT, build_site, code_in, served, type_over
 
 from benchmarks.lab_page import LabPage, checks_of, solution_of
-from dsviz._steps import FIRST_LAB, steps_of
+from dsviz.content._steps import FIRST_LAB, steps_of
 from dsviz.grading.grade import grade
 from dsviz.grading.submission import read_submission
 

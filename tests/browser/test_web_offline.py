@@ -10,7 +10,7 @@ import pytest
 from web_support import ROOT, QuietServer, served
 
 from benchmarks.lab_page import LabPage, checks_of, solution_of
-from dsviz._steps import FIRST_LAB
+from dsviz.content._steps import FIRST_LAB
 from dsviz.web._offline import stamp
 
 LESSON = "course/04-quorum"

@@ -8,12 +8,12 @@ from dsviz.check.delivery import KINDS, Delivery, messages, operations, shown_by
 from dsviz.check.linearizability import linearizable
 from dsviz.check.linearizability_search.race import Budget
 from dsviz.errors import DsvizError
-from dsviz.history import HistoryBuilder
 from dsviz.sim.faults import Crash, Cut, Partition
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
+from dsviz.trace._history import HistoryBuilder
 
 # Delivery ---------------------------------------------------------------------------------------
 

@@ -11,8 +11,8 @@ from dsviz.check.sessions import (
     read_your_writes,
     writes_follow_reads,
 )
-from dsviz.history import History, HistoryBuilder
 from dsviz.sim.faults import Cut
+from dsviz.trace._history import History, HistoryBuilder
 
 
 def history(*lines):

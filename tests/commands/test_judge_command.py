@@ -9,7 +9,7 @@ import pytest
 
 from dsviz.check.linearizability import Budget
 from dsviz.commands.judge import judge_files
-from dsviz.history import History, Operation
+from dsviz.trace._history import History, Operation
 
 
 def op(number: int, process: str, f: str, value, begin: int, end: int | None, result=None):

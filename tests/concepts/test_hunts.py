@@ -4,8 +4,8 @@ import pytest
 
 from dsviz import hunt
 from dsviz.concepts import name_of, part
+from dsviz.concepts._targets import targets
 from dsviz.content import lessons
-from dsviz.targets import targets
 from dsviz.widgets.adversary import challenge
 
 VARIANTS = [

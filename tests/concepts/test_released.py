@@ -9,7 +9,7 @@ from labtools import ROOT
 
 from dsviz import Crash, DsvizError, adversary
 from dsviz.commands.replay import recalled
-from dsviz.targets import targets
+from dsviz.concepts._targets import targets
 
 RELEASED = ROOT / "tests" / "released"
 #: d798838 has only the addresses.

@@ -12,8 +12,8 @@ from dsviz.concepts.load_balancing.laws import time_in_system
 from dsviz.dives.sharded_store import hunts, runs
 from dsviz.dives.sharded_store.placement import REGIONS, links, place, region, without_majority
 from dsviz.dives.sharded_store.promises import broken, too_few, too_many
-from dsviz.history import History, Operation
 from dsviz.sim.faults import Partition, PowerLoss, Restart
+from dsviz.trace._history import History, Operation
 
 SERVERS = tuple(server for name in REGIONS for server in region(name))
 

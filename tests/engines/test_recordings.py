@@ -27,8 +27,8 @@ from dsviz.engines.replay import recorder_class, replay_class
 from dsviz.engines.sessions import SESSIONS, as_text
 from dsviz.engines.valkey import members as valkey_members
 from dsviz.errors import DsvizError
-from dsviz.history import History
 from dsviz.trace import Trace
+from dsviz.trace._history import History
 
 FLAGS = {
     "etcd": "etcd3",

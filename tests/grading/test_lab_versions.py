@@ -21,7 +21,7 @@ from dsviz.grading.lab import all_labs, table
 from dsviz.grading.practice import check
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission, read_submission, submitted
-from dsviz.message import Message
+from dsviz.trace._message import Message
 from dsviz.withdrawn._old_messages import Renamed, in_new_names
 
 LABS = {slug: lab for slug, lab in all_labs().items() if lab._version1}

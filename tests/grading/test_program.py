@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from dsviz._steps import Step
+from dsviz.content._steps import Step
 from dsviz.grading._in_kernel.program import program
 from dsviz.grading.lab import lab_named
 

@@ -10,9 +10,9 @@ from real_support import CAPSTONE, client_of, reference
 
 from benchmarks.porcupine import Porcupine
 from dsviz import linearizable
-from dsviz.history import History, Operation
 from dsviz.lesson._lab._real_runs import ROWS, comparison
 from dsviz.real import Cluster, Load
+from dsviz.trace._history import History, Operation
 
 pytestmark = pytest.mark.engine
 SERVERS = ("s1", "s2", "s3")

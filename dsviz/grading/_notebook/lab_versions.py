@@ -7,12 +7,39 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
-from dsviz import old_names
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_data.guide import VERSION
 from dsviz.grading.lab import Case, Check, Classes, Lab, Question
 
 _CLASS = re.compile(r"^class +(\w+)", re.MULTILINE)
+#: The labs that had a version 1, with the classes and questions that only that version has.
+VERSION1_NAMES: dict[str, tuple[str, ...]] = {
+    "01-immutability": ("Shelf",),
+    "02-checkpointing": ("Reader", "seconds between checkpoints", "seconds to catch up"),
+    "03-failover": ("Candidate", "Disk", "Voter"),
+    "04-quorum": ("Coordinator", "Replica"),
+    "05-idempotence": ("Api", "App", "Desk"),
+    "06-load-balancing": ("Chooser", "Ejector", "Front", "tries", "two choices"),
+    "07-eventual-consistency": ("Copy", "Site"),
+    "08-leader-follower-replication": ("Member", "Server"),
+    "09-event-sourcing": ("Desk",),
+    "10-cqrs": ("Counter", "Pages", "Shop", "View"),
+    "11-consensus": ("Member", "Replica", "Server"),
+    "12-producer-acks": ("Registry", "Replica"),
+    "13-producer-batching": ("Client",),
+    "14-topic-partitioning": ("Reader", "Sender"),
+    "15-offset-management": ("Reader", "Tracker"),
+    "16-consumer-groups": ("Assignor", "GroupCoordinator", "Member"),
+    "17-exactly-once": ("Desk", "Log", "Shelf"),
+    "18-write-ahead-log": ("BankDb", "Corrupt", "Wal"),
+    "19-log-based-storage": ("Files",),
+    "20-database-sharding": ("Directory", "Holder", "Mover"),
+    "A-message-log": ("Broker", "Follower", "Leader", "Replica"),
+    "B-replicated-database": ("Keeper", "Member", "Server"),
+    "C-ordering-service": ("Cashier", "Counter", "Desk", "Office", "Reader"),
+    "D-stream-processor": ("Inputs", "Manager", "Office"),
+    "E-sharded-store": ("Copy", "Member", "Planner", "Shard", "Store"),
+}
 
 
 def with_classes_named(check: Check, names: Mapping[str, str]) -> Check:
@@ -44,7 +71,7 @@ def in_version(lab: Lab, version: Any) -> Lab:
 
 def for_classes(lab: Lab, names: Collection[str]) -> Lab:
     """Return the version of a lab that has these classes or questions; if in doubt, today's."""
-    only_old = old_names._VERSION1_NAMES.get(lab.slug, names)
+    only_old = VERSION1_NAMES.get(lab.slug, names)
     if lab._version1 is None or not {*only_old} & {*names}:
         return lab
     old = lab._version1(lab)

@@ -4,15 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from functools import partial
 from typing import Any
 
-from dsviz import old_names
-from dsviz.content._steps import folder_of, steps_of
+from dsviz.content._steps import steps_of
 from dsviz.grading._lab_data.guide import Benchmark, Demo, Guide
 from dsviz.grading._notebook.lab_versions import with_classes_named
 from dsviz.grading._search import Search
-from dsviz.grading.kit import packed
 from dsviz.grading.kit.declare import Attack, Setting, Situation, lab, situations
 from dsviz.grading.lab import Check, Lab
 
@@ -54,18 +51,4 @@ def stepwise_lab(
     finished = tuple(dict.fromkeys(name for one in checks if one.points for name in one.needs))
     classes = dict(starter or {}) | {name: one.id for one in steps for name in one.classes}
     made = lab(slug, title, classes, checks, _guide=Guide(steps, finished, demo, benchmark), **more)
-    made = replace(made, _searches=tuple(searches), _superseded=tuple(superseded))
-    if version1 is None and slug not in old_names._VERSION1_NAMES:
-        return made
-    return replace(made, _version1=partial(_first_version, version1))
-
-
-def _first_version(table: Any, today: Lab) -> Lab:
-    """Return a lab as old notebooks know it. The course's own tables are loaded only now."""
-    folder = folder_of(today.slug)
-    archive = folder / "cells-1.zip"
-    if today.slug in old_names._VERSION1_NAMES:
-        table = table or old_names._load(f"_labs.{folder.name}").VERSION1
-        archive = old_names._path(f"_labs/{folder.name}.zip")
-    old: Lab = table.applied_to(today, packed.read(archive, "given").get("given", ""))
-    return replace(old, _archive=str(archive))
+    return replace(made, _searches=tuple(searches), _superseded=tuple(superseded))

@@ -16,8 +16,8 @@ from dsviz.check.histories.recorded import read_history
 from dsviz.check.linearizability import judged, linearizable
 from dsviz.check.linearizability_search.wgl import wgl
 from dsviz.errors import DsvizError
-from dsviz.history import History
 from dsviz.trace import Trace
+from dsviz.trace._history import History
 
 CORPUS = Path(os.environ.get("DSVIZ_HISTORIES", os.devnull))
 needs_corpus = pytest.mark.skipif(

@@ -5,7 +5,7 @@ import pytest
 from dsviz.check.linearizability import linearizable
 from dsviz.check.models import key_value
 from dsviz.errors import DsvizError
-from dsviz.history import Operation
+from dsviz.trace._history import Operation
 
 PUT = ("put", 0, None)
 

@@ -6,7 +6,7 @@ from dsviz.check.linearizability_search.ahead import visible_later
 from dsviz.check.linearizability_search.parts import objects
 from dsviz.check.linearizability_search.race import Budget, Race
 from dsviz.check.models import cas_register
-from dsviz.history import Operation
+from dsviz.trace._history import Operation
 
 
 def op(number: int, f: str, value, invoked: int, returned: int | None, result=None) -> Operation:

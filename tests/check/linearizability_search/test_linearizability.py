@@ -23,8 +23,8 @@ from dsviz.check.linearizability_search.wgl import wgl
 from dsviz.check.model import Model
 from dsviz.check.models import cas_register, fitting, key_value, register
 from dsviz.errors import DsvizError
-from dsviz.history import Operation
 from dsviz.trace import Trace
+from dsviz.trace._history import Operation
 
 ROOT = Path(__file__).resolve().parents[3]
 EXAMPLES = 140  # of each kind, each giving one legal and two spoilt histories

@@ -15,7 +15,7 @@ from dsviz.check.linearizability_search.race import Race
 from dsviz.check.linearizability_search.wgl import wgl
 from dsviz.check.model import Model
 from dsviz.check.models import key_value, register
-from dsviz.history import Operation
+from dsviz.trace._history import Operation
 
 # ---- budgets
 

@@ -10,11 +10,11 @@ import pytest
 
 from dsviz.check.random_search.chaos import USUAL, Schedule
 from dsviz.check.random_search.explore import hunt
+from dsviz.concepts._targets import hunting_grounds, targets
 from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.lab import Case
 from dsviz.sim.faults import DiskFailure, PowerLoss, Restart
 from dsviz.sim.node import Client
-from dsviz.targets import hunting_grounds, targets
 
 #: What a promise rests on there, and why it may break.
 LEFT_OUT = {

@@ -10,7 +10,7 @@ from dsviz.concepts.quorum import nodes as quorum
 from dsviz.concepts.quorum import runs as quorum_runs
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash
-from dsviz.transcript import milliseconds
+from dsviz.trace._transcript import milliseconds
 from dsviz.widgets.differences import differences
 
 GOLDEN = Path(__file__).with_name("golden")

@@ -5,9 +5,9 @@ from statistics import fmean
 import pytest
 
 from dsviz.check.random_search.explore import hunt
+from dsviz.concepts._targets import targets
 from dsviz.concepts.idempotence import checks, laws, runs
 from dsviz.sim.faults import Duplicate
-from dsviz.targets import targets
 
 
 def booked(scenario, seed=1):

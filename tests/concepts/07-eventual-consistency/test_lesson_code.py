@@ -6,12 +6,12 @@ import pytest
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
 from dsviz import Client, Op, sweep
+from dsviz.concepts._targets import targets
 from dsviz.concepts.eventual_consistency import checks, demos, laws, stops
 from dsviz.draw.data import sections_at
 from dsviz.errors import DsvizError
 from dsviz.narration import _locate
 from dsviz.sim.faults import Crash, Restart
-from dsviz.targets import targets
 
 SLUG = "07-eventual-consistency"
 

@@ -5,9 +5,9 @@ from itertools import accumulate
 import pytest
 
 from dsviz.check.random_search.explore import hunt
+from dsviz.concepts._targets import targets
 from dsviz.concepts.event_sourcing import hunts, laws, runs
 from dsviz.concepts.event_sourcing.nodes import apply
-from dsviz.targets import targets
 
 
 def outcomes(run):

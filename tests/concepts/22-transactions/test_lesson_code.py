@@ -5,8 +5,8 @@ from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
 from dsviz import hunt
 from dsviz.check.serializability import dependencies, find_cycle, serializable, transactions
+from dsviz.concepts._targets import targets
 from dsviz.concepts.transactions import demos
-from dsviz.targets import targets
 
 CORE = ("idea-code", "idea-watch", "e1-setup", "e1-fix", "e2-code", "e2-fix")
 DEEPER = ("deeper-read-skew", "deeper-booking", "deeper-fix", "e3-code", "e3-fix", "e4-setup")

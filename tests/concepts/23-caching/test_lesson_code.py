@@ -6,8 +6,8 @@ import pytest
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
 from dsviz import Crash, hunt
+from dsviz.concepts._targets import targets
 from dsviz.concepts.caching import checks, demos, laws
-from dsviz.targets import targets
 
 CORE = ("idea-stores", "idea-watch", "e1-setup", "e1-fix", "e1-leased", "e2-setup", "e2-fix")
 RESTART = ("e3-code", "e3-fix")

@@ -6,8 +6,8 @@ import pytest
 from lesson_code_support import EditTests, lesson_code, solved
 
 from dsviz import Partition, hunt
+from dsviz.concepts._targets import targets
 from dsviz.concepts.rate_limiting import checks, demos
-from dsviz.targets import targets
 
 CELLS = ("idea-bucket", "idea-code", "e1-fix", "e2-reveal", "e2-fix", "e3-code", "e3-fix")
 

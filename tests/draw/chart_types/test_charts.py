@@ -13,10 +13,10 @@ from dsviz.draw.chart_types import dashboard as chart_dashboard
 from dsviz.draw.plot import Scale, log_ticks, percent, share, ticks
 from dsviz.draw.theme import contrast
 from dsviz.errors import DsvizError
-from dsviz.history import History
 from dsviz.sim.faults import Crash, PowerLoss, Restart
 from dsviz.sim.latency import WARS
 from dsviz.trace import Trace
+from dsviz.trace._history import History
 from pictures import THEMES, check, words
 
 CELLS = {(r, w): laws.miss_probability(3, r, w) for r in (1, 2, 3) for w in (1, 2, 3)}

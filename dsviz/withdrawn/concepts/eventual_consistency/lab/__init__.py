@@ -1,1 +1,0 @@
-"""Released names of lab 07 that no check uses."""

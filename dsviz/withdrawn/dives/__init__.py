@@ -1,1 +1,0 @@
-"""What the deep dives ran in earlier releases."""
