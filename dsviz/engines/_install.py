@@ -61,10 +61,10 @@ def install(names: Sequence[str], upgrade: bool = False) -> None:
 
 
 def _ensure(server: Server, upgrade: bool) -> str:
-    """Install a server unless a trusted one is there, and say which one the lessons will run."""
+    """Install a server unless one is there, and say which one the lessons will run."""
     named = os.environ.get(server.variable)
     found = _servers.find(server.name) if named else _servers.lookup(server.name)
-    if found is None or found.is_third_party or (upgrade and found.origin == CONDA_FORGE):
+    if found is None or (upgrade and found.origin == CONDA_FORGE):
         if not server.conda:
             raise _no_build(server)
         folder = _servers.homes()[0].absolute() / "engines" / server.name

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import functools
-import importlib.util
 import os
 import re
 import shutil
@@ -39,7 +38,6 @@ class Server:
     version_pattern: str
     oldest: str
     fixed: Sequence[str]
-    wheel: Sequence[str]
     otherwise: str
     conda: str = ""
     untried: str = ""
@@ -65,16 +63,9 @@ class Program:
     origin: str
 
     @property
-    def is_third_party(self) -> bool:
-        """Whether it comes from the Python package that earlier releases installed."""
-        return self.origin == _wheel_origin(self.server)
-
-    @property
     def warning(self) -> str:
         """Why the program should be replaced, and how. Empty if there is no reason."""
         server = self.server
-        if self.is_third_party:
-            return f"this build is a third party's, and may lack fixes: {server.how_to_get}"
         newer = _missing_fixes(self.version, server.fixed)
         if newer is None:
             return ""
@@ -179,31 +170,11 @@ def _candidates(server: Server) -> Iterator[tuple[Path, str]]:
     for folder in dict.fromkeys([*os.get_exec_path(), *OTHER_FOLDERS]):
         path = Path(folder, server.program)
         # A relative entry would run a file that happens to lie beside a notebook.
-        if path.is_absolute() and os.path.isfile(path) and not _is_launcher(path):
+        if path.is_absolute() and os.path.isfile(path):
             yield path, ON_PATH
     for home in homes():
         for prefix in installations(server, home):
             yield prefix / "bin" / server.program, CONDA_FORGE
-    package, pattern = server.wheel
-    spec = importlib.util.find_spec(package.replace("-", "_"))
-    if spec is not None and spec.origin is not None:
-        for path in sorted(Path(spec.origin).parent.glob(pattern)):
-            yield path, _wheel_origin(server)
-
-
-def _is_launcher(path: Path) -> bool:
-    """Whether a file is the script that a third party's Python package has put on PATH."""
-    modules = [server.wheel[0].replace("-", "_").encode() for server in servers().values()]
-    try:
-        with path.open("rb") as file:
-            head = file.read(2000)
-    except OSError:
-        return False
-    return head.startswith(b"#!") and any(b"from " + module in head for module in modules)
-
-
-def _wheel_origin(server: Server) -> str:
-    return f"from the Python package {server.wheel[0]}"
 
 
 @functools.cache

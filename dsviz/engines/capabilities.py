@@ -19,14 +19,13 @@ from dsviz.errors import DsvizError, listed
 class Provider:
     """A module that runs an engine. Its ``available()`` returns None or what is missing.
 
-    With `per_flag` it is ``available(flag)``. `package` is the distribution with the engine's
+    `package` is the distribution with the engine's
     version; "" when the module says it itself, as ``version``.
     """
 
     title: str
     module: str
     package: str = ""
-    per_flag: bool = False
 
 
 POSTGRES = Provider("PostgreSQL", "dsviz.engines.postgres")
@@ -35,7 +34,7 @@ ETCD = Provider("etcd", "dsviz.engines.etcd")
 HAPROXY = Provider("HAProxy", "dsviz.engines.haproxy")
 SQLITE = Provider("SQLite", "dsviz.engines.sqlite")
 DELTA = Provider("Delta Lake", "dsviz.engines.delta", "deltalake")
-KAFKA = Provider("Kafka", "dsviz.engines.kafka", per_flag=True)
+KAFKA = Provider("Kafka", "dsviz.engines.kafka")
 
 #: Who provides each flag, and what the flag stands for.
 FLAGS: dict[str, tuple[Provider, str]] = {
@@ -48,7 +47,7 @@ FLAGS: dict[str, tuple[Provider, str]] = {
     "haproxy": (HAPROXY, "a load balancer"),
     "sqlite": (SQLITE, "write-ahead log"),
     "delta": (DELTA, "table versions"),
-    "kafka": (KAFKA, "a Kafka-compatible broker"),
+    "kafka": (KAFKA, "one broker"),
     "kafka.groups": (KAFKA, "consumer groups"),
     "kafka.idem": (KAFKA, "the idempotent producer"),
     "kafka.txn": (KAFKA, "transactions"),
@@ -86,7 +85,7 @@ def available(flag: str) -> Availability:
         return Availability(
             flag, f"this version of dsviz has no {error.name}: upgrade dsviz from its repository"
         )
-    return Availability(flag, module.available(flag) if provider.per_flag else module.available())
+    return Availability(flag, module.available())
 
 
 def _program_of(provider: Provider) -> _servers.Program | None:
@@ -106,11 +105,6 @@ def version_of(provider: Provider) -> str:
         return str(importlib.import_module(provider.module).version())
     except (metadata.PackageNotFoundError, ModuleNotFoundError, AttributeError):
         return ""
-
-
-def state_of(provider: Provider) -> str:
-    """Return what an engine that can run here is: ``real``, or what stands in for it."""
-    return getattr(importlib.import_module(provider.module), "state", lambda: "real")()
 
 
 def table() -> str:

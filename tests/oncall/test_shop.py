@@ -106,7 +106,7 @@ def test_an_earlier_installation_of_kafka_gets_the_tools(monkeypatch, tmp_path):
     (tmp_path / "jars").mkdir()
     monkeypatch.setattr(install, "installed", lambda: tmp_path)
     monkeypatch.setattr(install, "java_problem", lambda: None)
-    monkeypatch.setattr(kafka, "kafka_problem", lambda: None)
+    monkeypatch.setattr(kafka, "available", lambda: None)
     assert kafka.problem().endswith("run dsviz engines install kafka")
 
     def fetch(folder, wanted):

@@ -15,9 +15,7 @@ from dsviz.engines import kafka, replay
 from dsviz.engines.kafka import Kafka, coordinator_partition
 from dsviz.engines.kafka import brokers as kafka_brokers
 from dsviz.engines.kafka import clients as kafka_clients
-from dsviz.engines.kafka import one_node as kafka_one_node
 from dsviz.engines.kafka import transactions as kafka_transactions
-from dsviz.engines.kafka.one_node import OneNode
 from dsviz.engines.kafka.records import ONLY_THERE, KafkaRecords, _overtaken
 from dsviz.engines.live import eventually
 from dsviz.errors import DsvizError
@@ -297,57 +295,11 @@ def test_a_leader_dies_only_when_it_has_acknowledged_what_its_followers_lack():
         assert ended.wait(5)
 
 
-# ---- the one-node broker ----------------------------------------------------------------------
-
-one_node = pytest.mark.skipif(
-    kafka_one_node.available() is not None,
-    reason="only an installation from 0.3.0 or earlier has this broker",
-)
-
-
-@pytest.mark.engine
-@one_node
-def test_where_kafka_is_missing_one_node_stands_in_and_names_its_limits(monkeypatch, capsys):
-    monkeypatch.setattr(kafka, "kafka_problem", lambda: "Kafka is not here: run this")
-    assert engines.available("kafka.groups")
-    assert engines.available("kafka.idem")
-    assert not engines.available("kafka.txn")
-    assert "run this" in repr(engines.available("kafka.multi"))
-    assert kafka.version().startswith("tansu 0.6")
-    with Kafka.open("kafka-groups", brokers=1) as one:
-        said = capsys.readouterr().out
-        assert "not Apache Kafka" in said
-        assert "because Kafka is not here: run this" in said
-        one.create("orders", 4)
-        assert one.load("orders", 100).acked == 100
-        one.create("plain", 1)
-        one.load("plain", 20, lose_replies=4)
-        assert one.audit("plain").duplicates == 4
-        one.create("numbered", 1)
-        one.load("numbered", 20, idempotent=True, lose_replies=4)
-        assert one.audit("numbered").duplicates == 0
-        joined = one.join("app", "o1", "o2", topic="orders", session_ms=2000)
-        assert joined.assignment == {"o1": [0, 1], "o2": [2, 3]}
-        assert one.drain("app").ok
-        assert one.lag("app").value == 0
-        for call in (
-            lambda: one.txn_begin("p1"),
-            lambda: one.join("new", "o3", topic="orders", protocol="consumer"),
-            lambda: one.broker_defaults("log.dirs"),
-        ):
-            with pytest.raises(DsvizError, match="requires Apache Kafka itself"):
-                call()
-        one.kill("b1")
-        one.start("b1")
-        # The consumers ask for their topic, and a broker like this one makes what is asked for.
-        # So this also shows that the producers of `load` have disconnected.
-        with pytest.raises(DsvizError, match="there is no topic 'plain'"):
-            one.describe("plain")
+# ---- without a broker -------------------------------------------------------------------------
 
 
 def test_without_any_broker_the_same_cells_run_on_the_recording(monkeypatch, capsys):
-    monkeypatch.setattr(kafka, "kafka_problem", lambda: "Kafka is not here: run this")
-    monkeypatch.setattr(kafka_one_node, "available", lambda: "nor that")
+    monkeypatch.setattr(kafka, "available", lambda: "Kafka is not here: run this")
     k = Kafka.open("kafka-groups", brokers=1)
     assert "recorded from Apache Kafka 4." in capsys.readouterr().out
     assert k.create("orders", 6).ok
@@ -356,8 +308,6 @@ def test_without_any_broker_the_same_cells_run_on_the_recording(monkeypatch, cap
         Kafka()
     assert not engines.available("kafka.groups")
     assert kafka.version() == ""
-    with pytest.raises(DsvizError, match="nor that"):
-        OneNode()
 
 
 # ---- parts ------------------------------------------------------------------------------------

@@ -12,7 +12,7 @@ from collections.abc import Collection
 from concurrent.futures import Future
 from typing import Any
 
-from dsviz.engines.kafka import _tools, brokers, install, kafka_problem
+from dsviz.engines.kafka import _tools, available, brokers, install
 from dsviz.engines.kafka.jars import command
 from dsviz.engines.ports import HOST, free_ports
 from dsviz.engines.process import Process
@@ -32,7 +32,7 @@ log = logging.getLogger("shop")
 
 def problem() -> str | None:
     """Return what is missing."""
-    if reason := kafka_problem():
+    if reason := available():
         return reason
     kafka = install.installed()
     return None if kafka and _tools.has_tools(kafka) else text("no_kafka_tools")
