@@ -9,11 +9,13 @@ from __future__ import annotations
 import copy
 import dataclasses
 import json
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 from dsviz.check.random_search.found import Found
-from dsviz.concepts._targets import Target, targets
+from dsviz.concepts._targets import Target, variants_of
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import fault_from_dict
 from dsviz.sim.node import Client, Op
@@ -23,6 +25,8 @@ from dsviz.trace import Trace, _names
 
 __all__ = ["recalled", "replay", "stored"]
 
+VERSION = 2
+
 
 def stored(target: Target, found: Found) -> dict[str, Any]:
     """Return what is needed to make the run again, as JSON can write it.
@@ -31,7 +35,7 @@ def stored(target: Target, found: Found) -> dict[str, Any]:
     for. Then come the seed of the run, its faults and the operations that are left.
     """
     return {
-        **({"version": target._version} if target._version > 1 else {}),
+        "version": VERSION,
         "system": target.system,
         "variant": target.variant,
         "made_for": found.first_seed,
@@ -51,8 +55,9 @@ def recalled(data: dict[str, Any]) -> tuple[Scenario, int]:
 
     Raises DsvizError for what is no such run, and for a system or variant that does not exist.
     """
-    try:
-        (target,) = targets(data["system"], data["variant"], data.get("version", 1))
+    with _reading():
+        if (target := _model_of(data)) is None:
+            raise DsvizError(_why_not_run(data))
         made = target.make(data["made_for"])
         nodes: dict[str, Any] = dict(made.nodes)
         for name, operations in data["operations"].items():
@@ -61,10 +66,49 @@ def recalled(data: dict[str, Any]) -> tuple[Scenario, int]:
         faults = tuple(map(fault_from_dict, data["faults"]))
         scenario = dataclasses.replace(made, nodes=nodes, faults=faults, duration=data["duration"])
         return scenario, int(data["seed"])
-    except (KeyError, TypeError, ValueError, ImportError) as error:
+
+
+@contextmanager
+def _reading() -> Iterator[None]:
+    try:
+        yield
+    except (KeyError, TypeError, ValueError, AttributeError) as error:
         raise DsvizError(
             f"this is not a run saved by `hunt --json` ({type(error).__name__}: {error})"
         ) from None
+
+
+def _model_of(data: dict[str, Any]) -> Target | None:
+    """Return the model that a run was found on, or None if this release does not have it."""
+    version = data.get("version", 1)
+    if version not in (1, VERSION):
+        raise DsvizError(f"this run has format version {version!r}; upgrade dsviz to open it")
+    target = variants_of(data["system"]).get(data["variant"])
+    # Version 1 ran other models, some of them under the same names.
+    return target if version == VERSION else None
+
+
+def _why_not_run(data: dict[str, Any]) -> str:
+    return (
+        f"this run is not replayed, because its model ({data['system']}, {data['variant']}) is no "
+        "longer part of dsviz; commit 75bfdb57 can replay it"
+    )
+
+
+def _contents(data: dict[str, Any]) -> str:
+    """Return everything that a stored run holds, without running it."""
+    lines = [
+        f"{data['system']}, {data['variant']}: seed {data['seed']}, "
+        f"made for seed {data['made_for']}, {data['duration']:,g} ms",
+        "Faults:" if data["faults"] else "No faults.",
+        *(f"  {fault_from_dict(fault)}" for fault in data["faults"]),
+    ]
+    for client, operations in data["operations"].items():
+        lines.append(f"Operations of {client}:" if operations else f"No operations of {client}.")
+        lines += (f"  {Op(**_frozen(op))!r}" for op in operations)
+    if data["sentence"]:
+        lines.append(f"The check “{data['check']}” failed. {data['sentence']}")
+    return "\n".join(lines)
 
 
 def replay(path: Path, save: Path | None = None) -> int:
@@ -72,7 +116,7 @@ def replay(path: Path, save: Path | None = None) -> int:
 
     With `save`, the first run is also written there, as `dsviz.draw.export.save` does it. Reads
     what ``hunt --json`` wrote, or the JSON lines of any trace. Raises DsvizError for a file that
-    is neither, or that cannot be read.
+    is neither, or that cannot be read, and after printing a run whose model is gone.
     """
     text = read_text(path)
     if text.startswith('{"dsviz"'):
@@ -80,8 +124,13 @@ def replay(path: Path, save: Path | None = None) -> int:
         print(trace.transcript(), end="")
         _save(trace, [], save)
         return 0
-    failed = False
+    failed, reasons = False, []
     for data in _runs(path, text):
+        with _reading():
+            if _model_of(data) is None:
+                print(_contents(data))
+                reasons.append(_why_not_run(data))
+                continue
         scenario, seed = recalled(data)
         trace = scenario.run(seed, views=bool(scenario._cast))
         print(_names.in_trace(trace).transcript())
@@ -95,6 +144,8 @@ def replay(path: Path, save: Path | None = None) -> int:
                     verdict, sentence=_names.in_prose(trace._cast, verdict.sentence)
                 )
             )
+    if reasons:
+        raise DsvizError("\n".join(reasons))
     return int(failed)
 
 
@@ -113,8 +164,12 @@ def _runs(path: Path, text: str) -> list[dict[str, Any]]:
             f"{path} is not valid JSON ({error}); pass a file written by `hunt --json`"
         ) from None
     items = read if isinstance(read, list) else [read]
-    runs = [item.get("run", item) for item in items if isinstance(item, dict)]
-    runs = [run for run in runs if run and "operations" in run]
+    runs = [
+        {"check": item.get("check"), "sentence": item.get("sentence"), **run}
+        for item in items
+        if isinstance(item, dict) and isinstance(run := item.get("run", item), dict)
+        if "operations" in run
+    ]
     if not runs:
         raise DsvizError(
             f"{path} contains no run: either the hunt found nothing, or `hunt --json` did not "

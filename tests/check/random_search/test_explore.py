@@ -14,7 +14,6 @@ import quorum_runs
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from dsviz.check.random_search import chaos
 from dsviz.check.random_search.chaos import EVERYTHING, USUAL, Schedule
 from dsviz.check.random_search.explore import hunt, sweep
 from dsviz.check.random_search.reduce import parts_of, reduced, smaller
@@ -396,7 +395,6 @@ def test_all_usual_faults_exist_and_clocks_are_not_among_them():
     assert set(USUAL) <= set(FAULTS)
     assert {"Slow", "Reorder", "DiskStall"} <= set(USUAL)
     assert not {"ClockSkew", "ClockDrift", "Corrupt", "DiskFailure"} & set(USUAL)
-    assert chaos.of_kinds([Crash("a", 1), Crash("b", 2)]) == ("Crash",)
 
 
 @pytest.mark.parametrize(

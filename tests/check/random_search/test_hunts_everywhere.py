@@ -13,7 +13,6 @@ from dsviz.check.random_search.explore import hunt
 from dsviz.concepts._targets import hunting_grounds, targets
 from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.lab import Case
-from dsviz.sim.faults import DiskFailure, PowerLoss, Restart
 from dsviz.sim.node import Client
 
 #: What a promise rests on there, and why it may break.
@@ -24,17 +23,11 @@ LEFT_OUT = {
     "producer_acks": "Kafka syncs later, so a power loss of all brokers loses records",
     "producer_batching": "the broker of lesson 13 has no disk, and knows only one producer",
 }
-#: The earlier models whose nodes the deep dives and labs still build on.
-PARTS = (
-    "consensus", "database_sharding", "event_sourcing", "exactly_once", "failover", "idempotence",
-    "leader_follower_replication", "lease_lock", "load_balancing",
-)  # fmt: skip
 CORRECT = [
-    pytest.param(target, id=f"{target.system}-{target.variant}" + "-parts" * (version == 1))
-    for version, systems in ((2, hunting_grounds()), (1, PARTS))
-    for system in systems
+    pytest.param(target, id=f"{target.system}-{target.variant}")
+    for system in hunting_grounds()
     if system not in LEFT_OUT
-    for target in targets(system, None, version)
+    for target in targets(system)
     if target.variant.startswith("correct")
 ]
 
@@ -130,15 +123,6 @@ def test_what_is_correct_survives_faults_aimed_at_its_events(target, seeds):
 
 @pytest.mark.parametrize(
     ("system", "seed"),
-    [("cqrs", 73), ("exactly_once", 48), ("exactly_once", 590), ("immutability", 185)],
-)
-def test_torn_commits_torn_logs_late_polls_and_reused_versions_do_no_harm(system, seed):
-    [target] = targets(system, "correct", 1)
-    assert aimed_at(target, [seed]) is None
-
-
-@pytest.mark.parametrize(
-    ("system", "seed"),
     [
         ("failover", 432),
         ("high_watermark", 369),
@@ -154,27 +138,6 @@ def test_late_starts_late_answers_and_a_gap_in_the_log_do_no_harm(system, seed):
 def test_aimed_faults_break_what_is_not_correct():
     [target] = targets("idempotence", "no key")
     assert aimed_at(target, range(12))
-
-
-@pytest.mark.parametrize(
-    ("system", "node"),
-    [
-        ("cqrs", "shop"),
-        ("idempotence", "db"),
-        ("leader_follower_replication", "f1"),
-        ("exactly_once", "in"),
-        ("exactly_once", "o1"),
-        ("exactly_once", "ctl"),
-    ],
-)
-def test_nothing_is_built_on_what_a_failed_sync_has_left(system, node):
-    [target] = targets(system, "correct", 1)
-    scenario = target.make(0)
-    for at in range(100, 300, 13):
-        first = DiskFailure(node, at, 60), Restart(node, at + 70)
-        second = PowerLoss((node,), at + 300), Restart(node, at + 310)
-        verdicts = scenario.judge(scenario.run(0, faults=(*first, *second)))
-        assert [one for one in verdicts if one.status == "violated"] == [], at
 
 
 def test_such_a_hunt_finds_what_is_not_correct():
