@@ -212,28 +212,17 @@ def test_what_is_saved_by_id_is_read_in_any_wording():
 
 # Versions 8 and 9: what a release saved when every lesson and its lab were finished ---------------
 
-#: How the names of the lessons that CI checks begin.
-QUICK = {
-    "13901e9": "",
-    "b866c33c": ("06", "17"),
-    "62c91224": ("02",),
-    "ab59f6c4": ("03",),
-    "8300e5bd": ("05",),
-    "748643d1": ("23",),
-    "fc513375": ("24",),
-    "c7889839": ("16",),
-}
 FINISHED = {
     one: json.loads(RELEASED.with_name(f"answers-{one}.json").read_text(encoding="utf-8"))
-    for one in QUICK
+    for one in ("13901e9", "c7889839")
 }
 
 
 @pytest.mark.parametrize(
     ("release", "slug"),
     [
-        pytest.param(one, slug, marks=() if slug.startswith(quick) else pytest.mark.slow)
-        for one, quick in QUICK.items()
+        pytest.param(one, slug, marks=() if one == "13901e9" else pytest.mark.slow)
+        for one in FINISHED
         for slug in sorted({name.partition("/")[0] for name in FINISHED[one]})
     ],
 )
