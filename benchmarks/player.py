@@ -39,11 +39,11 @@ player = Player(cluster({deliveries}, nodes={nodes}, tokens={tokens}), seed=1)
 player
 """
 
-#: The playground of lesson 11: five Raft servers, each with a data view of its log.
+#: A run of lesson 11: five Raft servers, each with a data view of its log.
 RAFT = """
 from dsviz import Player
-from dsviz.concepts.consensus import runs
-player = Player(runs.calm(), seed=1)
+from dsviz.concepts.consensus import demos, system
+player = Player(demos.replication(system.Raft), seed=1)
 player
 """
 

@@ -12,20 +12,18 @@ import pytest
 
 from dsviz.concepts import name_of
 from dsviz.content import concepts
-from dsviz.old_names import MODULES
 
 ROOT = Path(__file__).resolve().parent.parent
 
 # What each part may import, besides its own part. The ground floor lies under everything else.
 GROUND = {
-    "errors", "old_names", "texts", "trace", "laws", "views", "narration", "content", "_interrupts",
+    "errors", "texts", "trace", "laws", "views", "narration", "content", "_interrupts",
 }  # fmt: skip
 MAY_IMPORT = {
     "_interrupts": set(),
     "errors": set(),
     "views": set(),
     "notices": set(),
-    "old_names": {"withdrawn"},
     "laws": {"errors"},
     "texts": {"errors"},
     "trace": {"errors"},
@@ -57,7 +55,7 @@ MAY_IMPORT = {
 # The roof: what people call. It may use the whole house, except `commands`, which calls it.
 ROOF = {
     "__init__", "__main__", "authoring", "classroom", "commands", "lesson", "slides",
-    "student_package", "trust", "web", "withdrawn", "oncall", "practice", "_resume",
+    "student_package", "trust", "web", "oncall", "doctor", "practice", "_resume",
 }  # fmt: skip
 
 # The one place each where a lower part reaches up, and why.
@@ -91,7 +89,7 @@ def part_of(module: str) -> str:
     parts = [*module.split("."), "__init__"]
     if parts[1:3] == ["concepts", "_targets"]:
         return "targets"
-    in_lab = parts[3:4] in (["lab"], ["lab_invariants"])
+    in_lab = parts[3:4] == ["lab"]
     return "lab" if parts[1] in ("concepts", "dives") and in_lab else parts[1]
 
 
@@ -138,9 +136,9 @@ def allowed(part: str, module: str, name: str) -> bool:
     """Tell whether ``module``, in ``part``, may import ``name``."""
     target = part_of(name)
     if target == "commands":
-        return part in ("commands", "__main__")
-    if target == "withdrawn":
-        return part in ("withdrawn", "old_names")
+        return part in ("commands", "__main__", "doctor")
+    if target == "dives" and module.startswith("dsviz.concepts."):
+        return False
     if part in ROOF or target == part or (module, target) in EXCEPTIONS:
         return True
     if part not in MAY_IMPORT:
@@ -161,32 +159,6 @@ def test_imports_point_down():
         source = path.read_text(encoding="utf-8")
         problems += upward(source, module, path.name == "__init__.py")
     assert not problems, "\n".join(problems)
-
-
-def is_alias(name: str) -> bool:
-    """Tell whether an import goes through `MODULES`, where mypy and `circle` cannot follow it."""
-    top, _, rest = name.partition(".")
-    return top == "dsviz" and (rest in MODULES or rest.rpartition(".")[0] in MODULES)
-
-
-def test_the_package_imports_modules_from_where_they_are():
-    problems = [
-        f"{module}:{line} imports {name}, which has moved: see dsviz/withdrawn/_index.py"
-        for module, path in modules()
-        for line, name in imported(path.read_text("utf-8"), module, path.name == "__init__.py")
-        if is_alias(name)
-    ]
-    assert not problems, "\n".join(problems)
-
-
-def test_an_alias_is_found():
-    assert is_alias("dsviz.history")
-    assert is_alias("dsviz.trace._history.History")
-    assert not is_alias("dsviz.trace.Trace")
-
-
-def test_a_moved_module_is_still_an_attribute_of_the_package():
-    assert loaded_by("import dsviz; assert dsviz.trace.Trace is dsviz.Trace")
 
 
 def circle(planted: dict[str, str]) -> list[str]:
@@ -293,7 +265,7 @@ def test_no_exception_has_gone_stale():
         ("dsviz.engines.etcd", "from dsviz.sim.network import Network"),
         ("dsviz.grading.sandbox.judge", "from dsviz.draw.cluster import picture"),
         ("dsviz.concepts.quorum.nodes", "from numpy import array"),
-        ("dsviz.web.pages", "from dsviz.withdrawn import web"),
+        ("dsviz.concepts.cqrs.lab", "from dsviz.dives.message_log import nodes"),
         ("dsviz.sim.node", "from dsviz.content import content"),
         ("dsviz.grading.lab", "from dsviz.concepts._targets import targets"),
         ("dsviz.slides.build", "from dsviz.commands.course import put"),
@@ -363,11 +335,11 @@ class Refuses:
 
 sys.meta_path.insert(0, Refuses())
 from dsviz.sim.faults import Crash
-from dsviz.concepts.quorum import runs as quorum_runs
+from dsviz.tour import cluster
 from dsviz.widgets.player import Player
 
-player = Player(quorum_runs.inversion(), seed=1)
-player.inject(Crash("r1", at=50))
+player = Player(cluster(), seed=1)
+player.inject(Crash([*cluster().nodes][-1], at=50))
 player._repr_mimebundle_()
 assert "ds-player" in player.to_html()
 """

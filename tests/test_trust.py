@@ -110,7 +110,7 @@ def test_the_list_of_shipped_notebooks_is_up_to_date():
 @pytest.mark.parametrize(("status", "calls"), [(0, 1), (1, 0)])
 def test_the_doctor_signs_where_the_course_can_run(monkeypatch, status, calls):
     signed = []
-    monkeypatch.setattr("dsviz.commands.doctor.report", lambda: status)
+    monkeypatch.setattr("dsviz.doctor.report", lambda: status)
     monkeypatch.setattr(trust, "sign_notebooks", lambda: signed.append(1))
     assert cli.main(["doctor"]) == status
     assert len(signed) == calls

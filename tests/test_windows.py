@@ -12,7 +12,7 @@ import pytest
 from labtools import ROOT, answers, notebook
 from marked import solution
 
-from dsviz.commands import doctor
+from dsviz import doctor
 from dsviz.commands.cli import main
 from dsviz.engines import capabilities, sqlite
 from dsviz.grading.grade import grade

@@ -399,7 +399,7 @@ def _parser() -> argparse.ArgumentParser:
 
 
 def _doctor(_args: argparse.Namespace) -> int:
-    from dsviz.commands.doctor import report
+    from dsviz.doctor import report
 
     status = report()
     if status == 0:  # the packages are there

@@ -30,7 +30,6 @@ from dsviz.trust import sign_notebooks
 
 START = "course/00-start-here.ipynb"
 COPIED = (".ipynb", ".svg")  # notebooks and their figures
-LIST = MANIFEST
 #: JupyterLab's short names for the settings that have a default in `_settings`.
 _ALIASES = {"ip": "ServerApp.ip", "notebook-dir": "ServerApp.root_dir"}
 
@@ -123,8 +122,8 @@ def _report(copy: WorkingCopy, sources: Sequence[Source]) -> Iterator[str]:
         )
     if copy.newer:
         yield (
-            "Your edits were kept, and you can continue in those notebooks. The newer versions "
-            f"were saved next to them: {listed(copy.newer)}."
+            "Your edited notebooks were kept, but they are from an older release and may no longer "
+            f"run. The new versions were saved next to them: {listed(copy.newer)}."
         )
     for name in copy.renamed:
         yield (

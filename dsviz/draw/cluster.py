@@ -128,20 +128,6 @@ def _moments(count: int) -> str:
     return f"{count} snapshot" + ("" if count == 1 else "s")
 
 
-def film_strip_png(
-    trace: Trace,
-    verdicts: Any = (),
-    theme: str = "light",
-    n: int = 4,
-    scale: float = 1.0,
-    moments: Sequence[float] | None = None,
-    captions: Mapping[float, str] | None = None,
-) -> bytes:
-    """Return the film strip as PNG: what the player shows where no JavaScript runs."""
-    strip = film_strip(trace, verdicts, moments=moments, n=n, theme=theme, captions=captions)
-    return strip.png(scale)
-
-
 # Parts ----------------------------------------------------------------------------------------
 
 AXIS = 46.0  # height of the time axis above a strip

@@ -17,7 +17,6 @@ from dsviz.trace import Trace
 
 _WIDGETS = Path(__file__).parent.parent / "widgets"
 
-PLAYER_PARTS = tuple(sorted(file.stem for file in (_WIDGETS / "player_parts").glob("*.js")))
 
 PLAYER_STYLES = (_WIDGETS / "player.css", _WIDGETS / "views.css", _WIDGETS / "story.css")
 

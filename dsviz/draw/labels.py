@@ -105,11 +105,6 @@ def _fields_to_try(fields: tuple[str, ...]) -> tuple[list[tuple[str, str]], list
     return [(name, prefix) for name, prefix in TELLING.items() if name in fields], list(fields)
 
 
-def label_lines(shown: Mapping[str, Any]) -> list[str]:
-    """Return what a node shows as at most two short lines."""
-    return lines_of(attribute_text(name, value) for name, value in shown.items())
-
-
 def lines_of(texts: Iterable[str]) -> list[str]:
     """Return texts of attributes as at most two lines."""
     parts = [text for text in texts if text]

@@ -11,8 +11,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from dsviz.draw._icons import ICON_OF_WORD, icon_of
-
 TOKENS: dict[str, dict[str, str]] = {
     "light": {
         "background": "#ffffff",
@@ -74,9 +72,6 @@ MEANINGS: dict[str, str] = {
     "unknown": "amber",
 }
 
-#: The icon of a node tells its role. `glyphs.node_path` also draws plain shapes, such as these.
-ROLE_SHAPES: dict[str, str] = ICON_OF_WORD
-OTHER_SHAPES = ("hexagon", "octagon", "triangle", "pentagon")
 
 #: Message kinds take these colours in the order in which they first appear; a reply is dashed and
 #: has the colour of what it answers. Vermilion is not among them: it means that something is wrong.
@@ -136,11 +131,6 @@ def kind_styles(kinds: Iterable[tuple[str, str | bool]]) -> dict[str, KindStyle]
             colour = request.colour
         styles[kind] = KindStyle(colour, REPLY_DASH if answers else REQUEST_DASH)
     return styles
-
-
-def role_shapes(roles: Iterable[str]) -> dict[str, str]:
-    """Map each role to its icon."""
-    return {role: icon_of(role) for role in roles}
 
 
 def contrast(one: str, other: str) -> float:

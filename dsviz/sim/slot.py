@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from dsviz.errors import DsvizError, listed
 from dsviz.sim._mistakes import describe
-from dsviz.sim._tracebacks import is_runtime, own_frames
+from dsviz.sim._tracebacks import own_frames
 from dsviz.sim.disk import Disk
 from dsviz.sim.host import Host
 from dsviz.sim.latency import Latency
@@ -242,7 +242,3 @@ def in_words(error: BaseException) -> str:
     """Return the kind of an error and what it says; of a missing field, which fields there are."""
     text = " ".join(describe(error).splitlines())  # a trace has the error in its last line
     return f"{type(error).__name__}: {text}"
-
-
-def _is_ours(filename: str) -> bool:
-    return is_runtime(filename)

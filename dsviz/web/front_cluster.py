@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dsviz.check.election import one_leader
 from dsviz.check.linearizability import linearizable
-from dsviz.dives._parts.consensus.client import RaftClient
-from dsviz.dives._parts.consensus.nodes import RaftNode
+from dsviz.dives.sharded_store._raft.client import RaftClient
+from dsviz.dives.sharded_store._raft.nodes import RaftNode
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario

@@ -1,8 +1,8 @@
 """Delivery, convergence, queues and logs: each with a planted fault of every kind."""
 
 import pytest
+from collection_models import log, queue
 
-from dsviz.check.collections_models import log, queue
 from dsviz.check.convergence import Converged, converged_at
 from dsviz.check.delivery import KINDS, Delivery, messages, operations, shown_by
 from dsviz.check.linearizability import linearizable

@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from dsviz.commands import doctor
-from dsviz.commands.doctor import Finding, Need
+from dsviz import doctor
+from dsviz.doctor import Finding, Need
 from dsviz.engines import capabilities
 from dsviz.engines.capabilities import Availability
 
-HERE = str(Path(doctor.__file__).parents[1])
+HERE = str(Path(doctor.__file__).parent)
 
 
 def only_problem(finding: Finding, state: str) -> str:
@@ -68,7 +68,7 @@ def test_the_needs_are_those_of_pyproject():
 
 def test_an_installed_copy_reads_its_metadata(monkeypatch, tmp_path):
     python, needs = doctor.requirements()
-    monkeypatch.setattr(doctor, "__file__", str(tmp_path / "dsviz" / "commands" / "doctor.py"))
+    monkeypatch.setattr(doctor, "__file__", str(tmp_path / "dsviz" / "doctor.py"))
     installed_python, installed_needs = doctor.requirements()
     assert installed_python == python
     assert set(installed_needs) == set(needs)
@@ -198,7 +198,6 @@ def test_each_engine_answers_for_itself_and_is_optional(monkeypatch, sentence):
     monkeypatch.setattr(capabilities, "available", lambda flag: Availability(flag, sentence))
     monkeypatch.setattr(capabilities, "_program_of", lambda provider: None)  # it may be an old one
     monkeypatch.setattr(capabilities, "version_of", lambda provider: "1.0")
-    monkeypatch.setattr(capabilities, "state_of", lambda provider: "real")
     monkeypatch.setattr("dsviz.engines.kafka.install.installed", Path.home)
     found = {one.name: one for one in doctor.check_engines()}
     assert found.keys() >= {"PostgreSQL", "Valkey", "etcd", "HAProxy", "SQLite", "Delta Lake"}

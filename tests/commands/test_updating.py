@@ -51,7 +51,7 @@ def figures(path):
 
 
 def files(folder):
-    found = (path for path in folder.rglob("*") if path.is_file() and path.name != course.LIST)
+    found = (path for path in folder.rglob("*") if path.is_file() and path.name != course.MANIFEST)
     return {path.relative_to(folder).as_posix(): path.read_bytes() for path in found}
 
 
@@ -135,7 +135,16 @@ def test_a_newer_lab_submits_itself_and_is_trusted(release, mine, capsys):
     release("two")
     cli.main(["course", str(mine), "--copy-only"])
     assert "dsviz grade 04-a-newer.ipynb" in (mine / "labs/04-a/04-a-newer.ipynb").read_text()
-    assert f"did not come with the course: {LAB}. " in capsys.readouterr().out
+    said = capsys.readouterr().out
+    assert f"did not come with the course: {LAB}. " in said
+    assert "may no longer run" in said
+    assert "saved next to them: labs/04-a/04-a-newer.ipynb." in said
+
+
+def test_a_notebook_that_was_edited_in_this_release_gets_no_warning(release, mine, capsys):
+    edit(mine / LAB)
+    cli.main(["course", str(mine), "--copy-only"])
+    assert "may no longer run" not in capsys.readouterr().out
 
 
 def renamed(mine, lab="04-a"):
@@ -224,7 +233,7 @@ def test_an_update_that_stops_at_any_write_is_completed(release, mine, monkeypat
 
 @pytest.mark.parametrize("length", [0, 100])
 def test_what_an_earlier_release_left_on_a_full_disk_is_repaired(release, mine, tmp_path, length):
-    (mine / course.LIST).write_text("")
+    (mine / course.MANIFEST).write_text("")
     os.truncate(mine / LESSON, length)
     assert course.put(mine) == []
     assert files(mine / "course") == files(tmp_path / "clone/course")
@@ -339,7 +348,7 @@ def test_other_copies_of_an_earlier_release(tmp_path, way):
     if way == "manifest 1":
         sh("git checkout -q course labs", old)
         hashes = {name: hashlib.sha256(data).hexdigest() for name, data in files(old).items()}
-        (new / "my-course" / course.LIST).write_text(json.dumps(hashes))
+        (new / "my-course" / course.MANIFEST).write_text(json.dumps(hashes))
     course.put(new / "my-course")
     assert_is_updated(new / "my-course", before)
 

@@ -11,8 +11,9 @@ OPTIONAL = {"_audits", "cluster", "checks", "pictures", "laws", "_on_call", "_pr
 OPTIONAL |= {"_exercise"}
 #: Algorithms and formats that a lesson shares with its lab or a deep dive.
 SHARED = {
+    "09-event-sourcing": {"_store"},
     "14-topic-partitioning": {"partitioners"},
-    "16-consumer-groups": {"assignors"},
+    "16-consumer-groups": {"assignors", "nodes"},
     "18-write-ahead-log": {"audit", "format"},
     "20-database-sharding": {"placement"},
 }

@@ -1,6 +1,5 @@
 """Deep dive C: each number that its notebooks show, at their seed and over others."""
 
-from dataclasses import replace
 from statistics import fmean
 
 import pytest
@@ -9,7 +8,7 @@ from lesson_engines_support import EngineTests
 from dsviz.check.measures import latencies
 from dsviz.check.random_search.explore import hunt
 from dsviz.dives.ordering_service import hunts, runs
-from dsviz.dives.ordering_service.nodes import Cashier, Desk, Page
+from dsviz.dives.ordering_service.nodes import Cashier, Desk
 from dsviz.sim.faults import Crash, PowerLoss, Restart
 
 SEEDS = range(1, 6)
@@ -58,50 +57,6 @@ def test_what_one_finds_who_changes_the_shop():
     assert runs.asked(runs.shop("eager", cashier=Cashier(again=10)).run(1)) == 266
     gives_up = runs.shop("gives up", desk=Desk(think=50, tries=5))
     assert doubled(gives_up, "who is refused does not pay") == 2
-
-
-COST = {
-    "G1": "Duplicates: 0. Slowest response: 813 ms.",
-    "G2": "Duplicates: 0. Slowest response: 19 ms. Most pending charges: 20.",
-    "G3": "Duplicates: 0. Slowest response: 20 ms. Most pending charges: 6.",
-    "G4": "Duplicates: 0. Slowest response: 19 ms.",
-    "G5": "Duplicates: 0. Slowest response: 19 ms. Rejected while the page showed free seats: 20.",
-}
-
-
-def test_what_each_incident_of_the_game_day_costs():
-    run = runs.game_day().run(1)
-    assert {incident: runs.cost(run, incident) for incident in runs.INCIDENTS} == COST
-
-
-@pytest.mark.parametrize(
-    ("incident", "without", "times"),
-    [
-        ("G1", {"desk": Desk(seats=runs.SEATS, once=False)}, 6),
-        ("G3", {"cashier": Cashier(names=False)}, 1),
-        ("G4", {"page": Page(mails=True)}, 130),
-    ],
-)
-def test_what_the_same_day_costs_without_a_piece(incident, without, times):
-    told = runs.cost(runs.game_day(**without).run(1), incident)
-    assert told.startswith(f"Duplicates: {times}. ")
-
-
-def test_the_page_reads_all_sales_again():
-    sold = runs.game_day().run(1).shown("page", "sold")
-    assert max(count for at, count in sold if 13_500 <= at < 13_600) == 136
-
-
-def test_the_game_day_keeps_its_promises():
-    for seed in SEEDS:
-        assert not any(runs.broken(runs.game_day().run(seed)).values())
-
-
-@pytest.mark.parametrize("fault", [Crash, PowerLoss])
-def test_a_psp_that_restarts_knows_the_charge_that_the_new_cashier_asks_for_again(fault):
-    day = runs.game_day().up_to(12_000)
-    faults = (*day.faults, fault("psp", at=10_300), Restart("psp", at=10_400))
-    assert not any(runs.broken(replace(day, faults=faults).run(1)).values())
 
 
 @pytest.mark.parametrize("fault", [Crash, PowerLoss])

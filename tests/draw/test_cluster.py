@@ -6,7 +6,7 @@ import pytest
 import quorum_runs
 from PIL import Image
 
-from dsviz.draw.cluster import cluster, film_strip, film_strip_png
+from dsviz.draw.cluster import cluster, film_strip
 from dsviz.draw.figure import PAD, Picture, Sheet
 from dsviz.draw.measure import fit, text_width, wrap
 from dsviz.draw.theme import TOKENS
@@ -165,7 +165,7 @@ def test_film_strip_of_chosen_moments(run, moments):
 
 
 def test_film_strip_png_is_small(run):
-    png = film_strip_png(run)
+    png = film_strip(run, n=4).png(1.0)
     assert png.startswith(PNG)
     assert len(png) < 40_000
 
@@ -256,13 +256,3 @@ def test_wrapping_keeps_units_with_their_numbers():
     assert all(text_width(line, 12) <= 90 for line in lines)
     assert not any(line.startswith(("ms", "=", "→")) or line.endswith(("=", "→")) for line in lines)
     assert fit("a very long word", 40, 12).endswith("…")
-
-
-@pytest.mark.parametrize(
-    ("name", "short"),
-    [("coordinator-eu-1", "ce1"), ("replica", "r"), ("n1234", "n34"), ("12", "112")],
-)
-def test_short_names(name, short):
-    from dsviz.draw.moment import brief
-
-    assert brief(name) == short

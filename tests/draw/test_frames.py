@@ -27,7 +27,7 @@ from dsviz.draw.frames import (
     measures,
     outcome,
 )
-from dsviz.draw.labels import label_lines, message_label, short
+from dsviz.draw.labels import attribute_text, lines_of, message_label, short
 from dsviz.draw.layout import layout
 from dsviz.sim.faults import ClockDrift, Crash, DiskStall, Slow
 from dsviz.trace import Message, Trace
@@ -326,7 +326,7 @@ def test_labels_of_messages(body, label):
     ],
 )
 def test_lines_under_a_node(shown, lines):
-    assert label_lines(shown) == lines
+    assert lines_of(attribute_text(*item) for item in shown.items()) == lines
 
 
 def test_a_chip_says_how_strong_its_fault_is():

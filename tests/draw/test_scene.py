@@ -9,7 +9,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.draw._emphasis import emphasis_at, marked_sections, since, violations_of
 from dsviz.draw._icon_paths import ICONS
 from dsviz.draw._scene import scene
-from dsviz.draw.cluster import cluster, film_strip_png
+from dsviz.draw.cluster import cluster
 from dsviz.draw.frames import key_moments
 from dsviz.draw.glyphs import CORNERS, node_path
 from dsviz.draw.theme import TOKENS
@@ -94,7 +94,7 @@ def test_a_wrong_answer_is_red_and_labeled(theme):
     check(picture)
     assert color_of(picture, "✗ read x → v1: stale") == TOKENS[theme]["vermilion"]
     assert emphasis_at(TRACE, 70, violations_of(TRACE, [STALE])).wrong_answers == [("s", "c")]
-    assert len(picture.png(1.0)) < len(film_strip_png(TRACE, [STALE], theme, n=2))
+    assert len(picture.png(1.0)) < len(film_strip(TRACE, [STALE], theme=theme, n=2).png(1.0))
 
 
 def test_a_lost_record_is_shown_only_once_it_is_lost():

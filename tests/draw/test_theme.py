@@ -9,15 +9,14 @@ from pathlib import Path
 import pytest
 
 from dsviz.draw._icon_paths import ICONS
+from dsviz.draw._icons import ICON_OF_WORD
 from dsviz.draw.theme import (
     FAULT_ICONS,
     KIND_COLOURS,
     MEANINGS,
-    ROLE_SHAPES,
     TOKENS,
     contrast,
     kind_styles,
-    role_shapes,
 )
 from dsviz.sim.faults import FAULTS
 
@@ -108,9 +107,7 @@ def test_no_two_faults_share_a_glyph_nor_has_one_that_of_unsynced_writes():
 
 
 def test_every_role_has_a_shape_and_every_fault_an_icon():
-    shapes = role_shapes(["client", "replica", "broker", "coordinator", "router", "broker"])
-    assert list(shapes.values()) == ["client", "database", "queue", "router", "router"]
-    assert set(ROLE_SHAPES.values()) == set(ICONS)
+    assert set(ICON_OF_WORD.values()) == set(ICONS)
     drawn = (PACKAGE / "widgets" / "player_parts" / "icons.js").read_text(encoding="utf-8")
     for fault in FAULTS:
         assert fault in FAULT_ICONS, f"{fault} needs an icon in draw/theme.py"

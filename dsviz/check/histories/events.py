@@ -137,9 +137,6 @@ def log_events(text: str) -> Iterator[Event]:
         yield from in_columns(line.event, line.number)
 
 
-column_events = log_events  # its name in earlier releases
-
-
 def in_columns(line: str, number: int, form: str = FORM) -> Iterator[Event]:
     """Yield the event in the columns of a line, unless the nemesis did it."""
     if line.startswith(":nemesis"):

@@ -7,7 +7,7 @@ is shared with the run that the faults are injected into.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import MISSING, dataclass, fields
 from random import Random
 from typing import Any
@@ -250,8 +250,3 @@ def _grid(ms: float, length: float) -> float:
     while step * 2_000 > length and step > 0.001:
         step /= 10
     return round(round(ms / step) * step, 6)
-
-
-def of_kinds(faults: Iterable[Fault]) -> tuple[str, ...]:
-    """Return the names of the kinds of some faults, sorted and without repeats."""
-    return tuple(sorted({type(fault).__name__ for fault in faults}))

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dsviz.concepts.leader_follower_replication.laws import waits_for
-
 
 def election_ms(
     timeout: float, randomness: float, heartbeat: float, delay: float, servers: int = 5
@@ -17,8 +15,3 @@ def election_ms(
     much longer than a round trip (Ongaro & Ousterhout 2014, section 9.3).
     """
     return timeout + randomness / servers - heartbeat / 2 + 3 * delay
-
-
-def commit_ms(servers: int, mean: float) -> float:
-    """Return how long a commit waits, if each follower needs an exponentially distributed time."""
-    return waits_for(servers // 2, servers - 1, mean)

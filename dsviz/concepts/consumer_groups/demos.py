@@ -264,14 +264,6 @@ def outage_table(scenarios: Mapping[str, Scenario]) -> str:
     return "\n".join(lines)
 
 
-def second_consumer(trace: Trace) -> str:
-    """Return what c2 contributed to a run of `backlog`."""
-    first, second = ({r.offset for r in fetched(trace) if r.consumer == c} for c in ("c1", "c2"))
-    if not second:
-        return "nothing"
-    return f"the same {len(first)} records, in turn" if first == second else "it takes over"
-
-
 def damage(trace: Trace) -> str:
     """Return what a zombie has overwritten."""
     offset, result = not _offsets_never_go_back(trace).ok, not _no_zombie_writes(trace).ok

@@ -14,11 +14,6 @@ def not_yet_seen(pause_ms: float, rate: float, applies: float) -> float:
     return exp(-(applies - rate) * pause_ms / 1000)
 
 
-def behind_ms(rate: float, applies: float, poll_ms: float = 0.0) -> float:
-    """Return how old the view is on average: 1 / (μ - λ), and half of the time between polls."""
-    return 1000 / (applies - rate) + poll_ms / 2
-
-
 def oversold(rate: float, lag_ms: float) -> float:
     """Return how many are sold too many when the stock is read `lag_ms` late: λ · lag."""
     return rate * lag_ms / 1000

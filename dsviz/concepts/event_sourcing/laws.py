@@ -14,12 +14,6 @@ def conflicts(rate: float, think_ms: float) -> float:
     return 1 - exp(-rate * think_ms / 1000)
 
 
-def to_read(every: float) -> float:
-    """Return how many events a command reads on average, with a snapshot after each `every`: from
-    one to all of them."""
-    return (every + 1) / 2
-
-
 def best_snapshot(snapshot: float, event: float, loads: float = 1.0) -> float:
     """Return after how many events to keep a snapshot: √(2C / (r·c)).
 

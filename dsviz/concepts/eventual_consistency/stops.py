@@ -51,11 +51,6 @@ HYBRID = (
     _stop("hybrid.higher-timestamp", holds("a", "3,006")),
     _stop("hybrid.converged", _all_hold(2)),
 )
-STALE = (
-    _stop("stale.write", answered("Alice", "write")),
-    _stop("stale.stale-read", answered("Alice", "read", result=None)),
-    _stop("stale.converged", shows("c", holds="hello")),
-)
 TOKEN = (
     _stop("token.token", answered("Alice", "write")),
     _stop("token.waiting", arrives("read", dst="c"), unless=[sent("ok", src="c")]),

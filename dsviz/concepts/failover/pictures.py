@@ -10,8 +10,7 @@ from dsviz.views import Entry, Log, Status, Table, View
 
 def database(node: Any) -> list[View]:
     """Return the views of a database whose log holds pairs (epoch, value)."""
-    orders = node.orders if hasattr(node, "orders") else node.log  # as in earlier notebooks
-    log = Log("Logs", orders, lambda entry: Entry(entry[1], entry[0]), legend="color: epoch")
+    log = Log("Logs", node.orders, lambda entry: Entry(entry[1], entry[0]), legend="color: epoch")
     if node.state != "leader":
         return [log, Status("database")]
     return [log, Status("database", "leader", lease_until=getattr(node, "lease_until", None))]

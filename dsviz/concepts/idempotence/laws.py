@@ -1,21 +1,8 @@
-"""The laws of lesson 05: how often a request is done, and how many keys there are to remember."""
+"""The laws of lesson 05: how many keys there are to remember."""
 
 from __future__ import annotations
 
 from math import exp
-
-
-def executions(loss: float) -> float:
-    """Return how often a request is done until its sender hears an answer: 1 / (1 - p).
-
-    Each answer is lost with probability `loss`, and who hears none asks again.
-    """
-    return 1 / (1 - loss)
-
-
-def attempts(loss: float) -> float:
-    """Return how often it is sent, when requests are lost as well: 1 / (1 - p)²."""
-    return executions(loss) ** 2
 
 
 def keys_kept(rate: float, keeps_ms: float) -> float:

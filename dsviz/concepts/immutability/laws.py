@@ -18,17 +18,6 @@ def versions_kept(rate: float, keeps_ms: float) -> float:
     return 1 + rate * keeps_ms / 1000
 
 
-def copied_nodes(keys: int, width: int = 32) -> int:
-    """Return how many nodes of a tree are copied for one change: the path from the root.
-
-    A tree of `keys` keys with up to `width` branches a node is ⌈log_width(keys)⌉ nodes deep.
-    """
-    depth, reach = 1, width
-    while reach < keys:
-        depth, reach = depth + 1, reach * width
-    return depth
-
-
 def collision(names: int, bits: int) -> float:
     """Return how likely two of so many random names of `bits` bits are the same.
 

@@ -16,8 +16,3 @@ def time_in_system(load: float, choices: int) -> float:
         return 1 / (1 - load)
     terms = (load ** ((choices**i - choices) / (choices - 1)) for i in count(1))
     return sum(takewhile(lambda term: term > 1e-12, terms))
-
-
-def any_slow(calls: int, share: float) -> float:
-    """Return how likely at least one of so many calls is slow, if a `share` of all calls is."""
-    return 1 - (1 - share) ** calls

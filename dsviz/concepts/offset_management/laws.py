@@ -11,19 +11,6 @@ def repeated(rate: float, interval: float) -> float:
     return rate * interval / 2000
 
 
-def commits_a_second(partitions: int, interval: float) -> float:
-    """Return how many offsets a group commits a second: one a topic partition and interval."""
-    return partitions * 1000 / interval
-
-
-def days_until_loss(kept: float, share: float) -> float:
-    """Return after how many days the first unread record is deleted.
-
-    The log keeps records for `kept` days; a group manages only this `share` of what comes in.
-    """
-    return kept / (1 - share)
-
-
 def catch_up(outage: float, speed: float) -> float:
     """Return how long it takes to catch up after an outage, in the outage's own unit.
 

@@ -20,52 +20,6 @@ def batch(rate: float, linger: float) -> float:
     return 1 + rate * linger / 1000
 
 
-def added_wait(rate: float, linger: float) -> float:
-    """Return how long a record waits on average for company: L (1 + λL/2) / (1 + λL).
-
-    The first one waits for all of L, the λL others for half of it.
-    """
-    more = rate * linger / 1000
-    return linger * (1 + more / 2) / (1 + more)
-
-
-def capacity(records: float, per_request: float = 0.45, per_record: float = 0.005) -> float:
-    """Return how many records a second a broker takes in batches of so many."""
-    return 1000 * records / (per_request + per_record * records)
-
-
-def window(in_flight: int, request_bytes: float, round_trip: float) -> float:
-    """Return how many bytes a second one connection takes: requests in flight · size / RTT."""
-    return 1000 * in_flight * request_bytes / round_trip
-
-
-def latency(
-    rate: float,
-    linger: float,
-    producers: int = 20,
-    in_flight: int = 5,
-    per_request: float = 0.45,
-    per_record: float = 0.005,
-    round_trip: float = 0.5,
-) -> float:
-    """Return the mean time from send() to the callback, with so many producers on one broker.
-
-    While the broker keeps up: the wait for company, that in the broker's line (M/D/1, by
-    Pollaczek and Khinchine), the work and the wire. When it does not, all slots for requests are
-    taken, and a record waits for all of them: the line gets no longer, the batches larger. Near the
-    corner between the two this is too much, because not every slot is taken all the time.
-    """
-    held = batch(rate / producers, linger)
-    work = per_request + per_record * held
-    load = rate / 1000 / held * work
-    slots = producers * (in_flight + 0.5)
-    longest = round_trip + slots * per_request / (1 - rate / 1000 * per_record)
-    if load >= 1:
-        return longest
-    line = load * work / (2 * (1 - load))
-    return min(longest, added_wait(rate / producers, linger) + line + work + round_trip)
-
-
 def wire_bytes(sizes: Sequence[int] = (1, 10, 100, 1000)) -> dict[str, float]:
     """Return how many bytes a record takes on the wire, in compressed batches of these sizes.
 

@@ -8,8 +8,6 @@ from dsviz.trace import Trace
 
 _stop = Narration(__file__)
 
-GATEWAYS = ["g1", "g2", "g3"]
-
 
 def _over_the_limit(trace: Trace) -> list[float]:
     return [one.at for one in checks._excess(trace, checks.BURST)[:1]]

@@ -3,10 +3,7 @@
 from __future__ import annotations
 
 import math
-from bisect import bisect_right
 from functools import cache
-from itertools import accumulate
-from random import Random
 
 WHOLE = 10**12  # shares are kept as whole numbers: sums of these are the same on every machine
 
@@ -36,22 +33,3 @@ def weights(keys: int, skew: float) -> tuple[int, ...]:
     raw = [k**-skew for k in range(1, keys + 1)]
     total = math.fsum(raw)
     return tuple(round(WHOLE * one / total) for one in raw)
-
-
-@cache
-def _sums(keys: int, skew: float) -> tuple[int, ...]:
-    return tuple(accumulate(weights(keys, skew)))
-
-
-def draw(random: Random, keys: int, skew: float) -> int:
-    """Return the number of a key, from 1 on, drawn by Zipf's law; with skew 0 all are alike."""
-    if skew == 0:
-        return random.randrange(keys) + 1
-    sums = _sums(keys, skew)
-    return bisect_right(sums, random.randrange(sums[-1])) + 1
-
-
-def ceiling(keys: int, skew: float) -> float:
-    """Return as how many consumers a topic can be fast at most, however many topic partitions it
-    has: 1 / the share of its most used key."""
-    return WHOLE / weights(keys, skew)[0]

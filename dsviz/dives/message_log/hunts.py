@@ -8,7 +8,7 @@ from random import Random
 from typing import Any
 
 from dsviz.check.random_search.chaos import Schedule
-from dsviz.dives._parts.consumer_groups.nodes import Sink
+from dsviz.concepts.consumer_groups.nodes import Sink
 from dsviz.dives.message_log.nodes import BROKERS, CONSUMERS, Broker, Consumer
 from dsviz.dives.message_log.runs import everybody_but, log
 from dsviz.sim.faults import Fault, Partition

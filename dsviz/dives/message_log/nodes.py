@@ -12,11 +12,11 @@ from collections.abc import Iterable
 from typing import Any
 
 from dsviz.concepts.idempotence.cluster import Payer
-from dsviz.dives._parts.consumer_groups import nodes as lesson_16
-from dsviz.dives._parts.consumer_groups.member import Member
-from dsviz.dives._parts.producer_acks import clients
-from dsviz.dives._parts.producer_acks import nodes as lesson_12
-from dsviz.dives._parts.producer_acks.nodes import Record
+from dsviz.concepts.producer_acks import cluster as clients
+from dsviz.dives.message_log import _broker as lesson_12
+from dsviz.dives.message_log import _coordinator as lesson_16
+from dsviz.dives.message_log._broker import Record
+from dsviz.dives.message_log._member import Member
 from dsviz.trace import Message
 from dsviz.views import Entry, Log, Position, Status, Table, View
 

@@ -9,9 +9,9 @@ from math import inf
 from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict, labeled
+from dsviz.concepts.consumer_groups.nodes import Sink
 from dsviz.concepts.producer_acks import checks
 from dsviz.content._cast import Cast
-from dsviz.dives._parts.consumer_groups.nodes import Sink
 from dsviz.dives.message_log import _views
 from dsviz.dives.message_log.nodes import (
     BROKERS,

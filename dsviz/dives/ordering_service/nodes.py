@@ -8,8 +8,12 @@ nobody anything.
 
 from __future__ import annotations
 
-from dsviz.dives._parts.event_sourcing.nodes import Event, Handler, Mailer, Post, Reader, Store
-from dsviz.dives._parts.idempotence.nodes import Payer, Psp
+from dsviz.concepts.event_sourcing._store import Store
+from dsviz.concepts.event_sourcing.checks import Event
+from dsviz.concepts.event_sourcing.cluster import Post
+from dsviz.concepts.idempotence.cluster import Payer
+from dsviz.dives.ordering_service._event_nodes import Handler, Mailer, Reader
+from dsviz.dives.ordering_service._provider import Psp
 from dsviz.sim.node import Op
 from dsviz.trace import Message
 from dsviz.views import Entry, Log, Position, Table, View
@@ -187,7 +191,7 @@ class CardCompany(Psp):
     role = "third party"
     service = 13.0  # ms for each charge, without the time for its disk
 
-    def data_views(self) -> list[View]:  # type: ignore[override]
+    def data_views(self) -> list[View]:
         return [Table("Payment provider", {"charged": self.booked}, ("", "cards"))]
 
 

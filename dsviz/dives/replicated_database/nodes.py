@@ -11,16 +11,14 @@ from bisect import insort
 from typing import Any
 
 from dsviz import views
-from dsviz.dives._parts.failover.clients import App
-from dsviz.dives._parts.failover.nodes import Monitor
-from dsviz.dives._parts.leader_follower_replication.nodes import Server
+from dsviz.concepts.failover.cluster import App
+from dsviz.dives.replicated_database._monitor import Monitor
+from dsviz.dives.replicated_database._server import Server
 from dsviz.sim.node import Op
 from dsviz.trace import Message
 from dsviz.views import Log, Status, View
 
 MEMBERS, MONITORS = ("a", "b", "c"), ("m1", "m2", "m3")
-
-Entry = tuple[int, str, Any]  # (epoch of the leader that took it, key, value)
 
 
 class Watch(Monitor):

@@ -14,8 +14,8 @@ from random import Random
 from types import MappingProxyType
 from typing import Any, NamedTuple, cast
 
-from dsviz.dives._parts.consensus.log import Entry
-from dsviz.dives._parts.consensus.nodes import RaftNode
+from dsviz.dives.sharded_store._raft.log import Entry
+from dsviz.dives.sharded_store._raft.nodes import RaftNode
 from dsviz.dives.sharded_store.placement import Shards, shard_of
 from dsviz.sim.disk import Disk
 from dsviz.sim.node import Node, Op

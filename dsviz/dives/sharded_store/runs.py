@@ -10,9 +10,10 @@ from statistics import fmean
 from typing import Any
 
 from dsviz.check.measures import latencies
+from dsviz.concepts.load_balancing.checks import took
 from dsviz.content._cast import Cast
-from dsviz.dives._parts.load_balancing.runs import fleet, took
 from dsviz.dives.sharded_store import _views
+from dsviz.dives.sharded_store._balancer import fleet
 from dsviz.dives.sharded_store.nodes import App, Replica, Server
 from dsviz.dives.sharded_store.placement import REGIONS, Shards, links, place, region, shard_of
 from dsviz.dives.sharded_store.promises import all_is_kept, broken, too_few
@@ -122,7 +123,7 @@ def answers_lost(names: str = "log") -> Scenario:
 def crowded(servers: int) -> float:
     """Return how many ms a request takes on average, of which 100 are work: 54 come each second.
     Each goes to a server by chance, as a key has one leader, busy or not."""
-    run = fleet("a region more or less", 200_000, rate=54.0, size=servers, look_at=1).run(seed=1)
+    run = fleet("a region more or less", 200_000, rate=54.0, size=servers).run(seed=1)
     return fmean(took(run))
 
 

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from dsviz.concepts.event_sourcing.checks import SENT
-from dsviz.dives._parts.exactly_once.nodes import Transaction
+from dsviz.dives.stream_processor._output import Transaction
 from dsviz.dives.stream_processor.nodes import SOURCES, WORKERS
 from dsviz.sim._figures import WIDTH, Figure, box, comparison, text
 from dsviz.trace import Trace

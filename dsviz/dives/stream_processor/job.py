@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 from dsviz.concepts.checkpointing.cluster import packed, unpacked
-from dsviz.dives._parts.topic_partitioning.nodes import Topic
+from dsviz.dives.stream_processor._topic import Topic
 from dsviz.dives.stream_processor.nodes import SOURCES
 from dsviz.trace import Message
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Any, ClassVar, NamedTuple
 
-from dsviz.dives._parts.exactly_once.nodes import Marker, Output, Result, Transaction
+from dsviz.dives.stream_processor._output import Marker, Output, Result, Transaction
 from dsviz.sim.node import Node, Op
 from dsviz.sim.open_loop import OpenLoop
 from dsviz.trace import Message

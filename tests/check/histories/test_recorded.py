@@ -10,11 +10,11 @@ from random import Random
 
 import pytest
 from histories_support import KINDS, Dice, legal
+from wgl import wgl
 
 from dsviz.check.histories import edn
 from dsviz.check.histories.recorded import read_history
 from dsviz.check.linearizability import judged, linearizable
-from dsviz.check.linearizability_search.wgl import wgl
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 from dsviz.trace._history import History

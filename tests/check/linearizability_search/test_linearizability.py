@@ -15,11 +15,11 @@ import pytest
 from histories_support import KINDS, Dice, Kind, Tape, explained, legal, spoilt, told
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+from wgl import wgl
 
 from dsviz.check.linearizability import Budget, judged, linearizable, refuting_window
 from dsviz.check.linearizability_search.parts import objects
 from dsviz.check.linearizability_search.race import Race
-from dsviz.check.linearizability_search.wgl import wgl
 from dsviz.check.model import Model
 from dsviz.check.models import cas_register, fitting, key_value, register
 from dsviz.errors import DsvizError

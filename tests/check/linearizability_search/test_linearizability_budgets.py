@@ -8,11 +8,11 @@ from dataclasses import replace
 from random import Random
 
 from histories_support import told
+from wgl import wgl
 
 from dsviz.check.linearizability import Budget, linearizable, refuting_window
 from dsviz.check.linearizability_search.parts import objects
 from dsviz.check.linearizability_search.race import Race
-from dsviz.check.linearizability_search.wgl import wgl
 from dsviz.check.model import Model
 from dsviz.check.models import key_value, register
 from dsviz.trace._history import Operation

@@ -5,20 +5,19 @@ This file starts a Kafka broker, and Kafka's Java client where there is a compil
 
 import shutil
 import subprocess
-from itertools import pairwise
 from pathlib import Path
 from random import Random
 
 import pytest
 
-from dsviz.concepts.topic_partitioning.partitioners import Sticky, crc32, java
+from dsviz.concepts.topic_partitioning.partitioners import java
 from dsviz.engines import kafka
 from dsviz.engines.kafka.clients import SILENT
 from dsviz.engines.kafka.install import installed
 
 pytestmark = [
     pytest.mark.engine,
-    pytest.mark.skipif(kafka.kafka_problem() is not None, reason=str(kafka.kafka_problem())),
+    pytest.mark.skipif(kafka.available() is not None, reason=str(kafka.available())),
 ]
 needs_compiler = pytest.mark.skipif(not shutil.which("javac"), reason="needs javac")
 
@@ -82,38 +81,6 @@ def test_keys_go_where_the_java_client_puts_them(broker, keys):
     broker.create("keys", 12)
     found = placed_by_java(broker, "keys", [f"key {key}" for key in keys])
     assert first_difference(found, [java(key, 12) for key in keys]) is None
-
-
-def test_keys_go_where_librdkafka_puts_them(broker, keys):
-    broker.create("others", 12)
-    plain = placed_by_librdkafka(broker, "others", keys)
-    assert first_difference(plain, [crc32(key, 12) for key in keys]) is None
-    like_java = placed_by_librdkafka(broker, "others", keys, partitioner="murmur2_random")
-    assert first_difference(like_java, [java(key, 12) for key in keys]) is None
-
-
-@needs_compiler
-def test_records_without_a_key_switch_where_the_java_client_switches(broker):
-    """Chance draws the next topic partition, so that is taken from the client; when it draws is
-    what is compared. With 50 topic partitions it rarely draws the same one twice."""
-    broker.create("keyless", 50)
-    chance = Random(14)
-    sizes = [chance.randrange(300, 9000) for _ in range(3000)]
-    found = placed_by_java(broker, "keyless", [f"size {size}" for size in sizes])
-    draws = []
-
-    def draw():
-        draws.append(found[min(len(placed), len(found) - 1)])
-        return draws[-1]
-
-    placed = []
-    sticky = Sticky(draw)
-    for size in sizes:
-        placed.append(sticky.partition(size + frame(size)))
-    assert first_difference(found, placed) is None
-    switches = sum(a != b for a, b in pairwise(found))
-    assert len(draws) > 300
-    assert switches > 0.9 * len(draws)
 
 
 def frame(size):

@@ -14,7 +14,7 @@ from dsviz.engines.kafka.install import installed
 
 pytestmark = [
     pytest.mark.engine,
-    pytest.mark.skipif(kafka.kafka_problem() is not None, reason=str(kafka.kafka_problem())),
+    pytest.mark.skipif(kafka.available() is not None, reason=str(kafka.available())),
     pytest.mark.skipif(not shutil.which("javac"), reason="needs javac"),
 ]
 

@@ -7,7 +7,6 @@ from dsviz import laws
 from dsviz.concepts.write_ahead_log import audit, demos, stops
 from dsviz.concepts.write_ahead_log.format import (
     PAGE,
-    CorruptLogError,
     Page,
     Record,
     page_of,
@@ -237,17 +236,3 @@ def test_every_damaged_byte_is_noticed():
     for length in (0, 10, 23, 24, 100, len(whole) - 1):
         assert record_of(whole[:length]) is None
     assert record_of(whole + b"\0") is None
-
-
-def test_a_prefix_ends_where_a_number_is_missing():
-    from dsviz.concepts.write_ahead_log.format import (
-        check_nothing_durable_is_missing,
-        longest_prefix,
-    )
-
-    log = [Record(n, n - 1, "A", "B", 1, {}).packed() for n in (1, 2, 4, 5)]
-    assert [record.lsn for record in longest_prefix(log, 0)] == [1, 2]
-    with pytest.raises(CorruptLogError, match="readable up to record 2, but was durable up to 4"):
-        check_nothing_durable_is_missing(log, 2)
-    torn = [Record(n, 2, "A", "B", 1, {}).packed() for n in (1, 2, 4, 5)]
-    check_nothing_durable_is_missing(torn, 2)  # what was never durable may be missing

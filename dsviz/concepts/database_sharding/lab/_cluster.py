@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from dsviz.dives._parts.database_sharding.nodes import Mover
+from dsviz.concepts.database_sharding.lab._rebalancer import Mover
 from dsviz.grading.lab import Classes
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op

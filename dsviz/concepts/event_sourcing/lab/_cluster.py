@@ -6,7 +6,8 @@ from random import Random
 from typing import Any
 
 from dsviz.concepts.event_sourcing import pictures
-from dsviz.dives._parts.event_sourcing.nodes import Event, Store
+from dsviz.concepts.event_sourcing._store import Store
+from dsviz.concepts.event_sourcing.checks import Event
 from dsviz.grading.lab import Classes
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op

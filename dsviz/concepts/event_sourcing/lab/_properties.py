@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict, labeled
+from dsviz.concepts.event_sourcing.checks import Event
 from dsviz.concepts.event_sourcing.lab._cluster import (
     ACCOUNTS,
     EVENT_OF,
@@ -19,7 +20,6 @@ from dsviz.concepts.event_sourcing.lab._cluster import (
     SMALL,
     request_id,
 )
-from dsviz.dives._parts.event_sourcing.nodes import Event
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.deeds import SENT
 from dsviz.grading.kit.promises import broken

@@ -7,7 +7,7 @@ from random import Random
 from typing import Any, ClassVar
 
 from dsviz import views
-from dsviz.dives._parts.offset_management.nodes import Database
+from dsviz.concepts.offset_management.lab._database import Database
 from dsviz.grading.lab import Classes
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node

@@ -1,0 +1,1 @@
+"""The Raft that each shard runs."""
