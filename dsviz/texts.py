@@ -7,6 +7,7 @@ command reads as text goes through `decoded`, so each of them reads the same fil
 from __future__ import annotations
 
 import codecs
+import io
 import os
 import sys
 from pathlib import Path
@@ -22,9 +23,6 @@ _MARKS = {
     codecs.BOM_UTF16_LE: "utf-16",
     codecs.BOM_UTF16_BE: "utf-16",
 }
-_ESCAPE = "dsviz.escape"
-_BYTES_OR_ESCAPE = "dsviz.bytes_or_escape"
-_HANDLERS = {"strict": _ESCAPE, "surrogateescape": _BYTES_OR_ESCAPE}
 
 
 def progress_stream() -> TextIO:
@@ -98,34 +96,7 @@ def restart_in_utf8_mode() -> None:
 
 
 def print_anywhere(*streams: TextIO) -> None:
-    """Let these streams write ``\\u2192`` for a character that they do not know, and not fail.
-
-    That is what JSON writes as well, so JSON that is printed stays JSON.
-    """
-    codecs.register_error(_ESCAPE, _escaped)
-    codecs.register_error(_BYTES_OR_ESCAPE, _bytes_or_escaped)
+    """Let these streams write ``\\u2192`` for a character that they do not know, and not fail."""
     for stream in streams or (sys.stdout, sys.stderr):
-        reconfigure = getattr(stream, "reconfigure", None)
-        # In the C locale, Python's default is surrogateescape, which also fails on an arrow.
-        handler = _HANDLERS.get(getattr(stream, "errors", ""))
-        if reconfigure is not None and handler is not None:
-            reconfigure(errors=handler)
-
-
-def _bytes_or_escaped(error: UnicodeError) -> tuple[str | bytes, int]:
-    """Write the undecodable bytes of a file name back unchanged, and escape anything else."""
-    if not isinstance(error, UnicodeEncodeError):
-        raise error
-    one = UnicodeEncodeError(error.encoding, error.object, error.start, error.start + 1, "")
-    try:
-        return codecs.lookup_error("surrogateescape")(one)
-    except UnicodeEncodeError:
-        return _escaped(one)
-
-
-def _escaped(error: UnicodeError) -> tuple[str, int]:
-    if not isinstance(error, UnicodeEncodeError):
-        raise error
-    units = error.object[error.start : error.end].encode("utf-16-be", "surrogatepass")
-    pairs = (units[at : at + 2].hex() for at in range(0, len(units), 2))
-    return "".join(f"\\u{pair}" for pair in pairs), error.end
+        if isinstance(stream, io.TextIOWrapper):
+            stream.reconfigure(errors="backslashreplace")

@@ -16,6 +16,7 @@ from dsviz.errors import DsvizError
 from dsviz.texts import decoded, print_anywhere, progress_stream, read_text
 
 FOUND = Path(__file__).parent / "golden" / "found"
+LAB = Path(__file__).parents[1] / "labs" / "03-failover" / "03-failover.ipynb"
 TEXT = '{"a": "é→😀"}\n{"b": 2}\n'
 
 SAVED = {
@@ -100,12 +101,15 @@ def test_a_console_that_knows_few_characters_gets_the_whole_report(run, tmp_path
     assert b"violated" in done.stdout
 
 
-def test_json_stays_json_on_such_a_console():
-    raw = io.BytesIO()
-    stream = io.TextIOWrapper(raw, encoding="ascii")
-    print_anywhere(stream)
-    print(json.dumps(TEXT, ensure_ascii=False), file=stream, flush=True)
-    assert json.loads(raw.getvalue()) == TEXT
+@pytest.mark.parametrize("whole_class", [False, True])
+def test_json_stays_json_on_such_a_console(tmp_path, whole_class):
+    # JSON has no escapes like those of backslashreplace, which are \xe9 and \U0001f600 here.
+    notebook = tmp_path / "class" / "José😀" / LAB.name
+    notebook.parent.mkdir(parents=True)
+    notebook.write_bytes(LAB.read_bytes())
+    graded = [tmp_path / "class", "--out", tmp_path / "out"] if whole_class else [notebook]
+    done = in_c_locale("grade", *graded, "--json")
+    assert "José😀" in str(json.loads(done.stdout))
 
 
 def test_a_progress_bar_leaves_no_coloured_stripe_in_a_notebook(monkeypatch):
@@ -129,7 +133,8 @@ def test_replay_prints_and_saves_in_an_ascii_locale(run, tmp_path, saved):
     done = in_c_locale("replay", path, "--save", tmp_path / saved)
     assert (done.returncode, done.stderr) == (1, b"")
     assert b"violated" in done.stdout
-    assert os.fsencode(saved) in done.stdout
+    shown = saved.replace("é", r"\udcc3\udca9")  # in this locale, the name is only bytes
+    assert shown.encode() in done.stdout
     assert (tmp_path / saved).read_text(encoding="utf-8")
 
 
@@ -142,15 +147,14 @@ def test_hunt_reports_in_an_ascii_locale():
 
 @pytest.mark.parametrize("packed", [False, True])
 def test_a_class_with_accented_names_is_graded_in_an_ascii_locale(tmp_path, packed):
-    lab = Path(__file__).parents[1] / "labs" / "03-failover" / "03-failover.ipynb"
     submissions = tmp_path / ("class.zip" if packed else "class")
     if packed:
         with zipfile.ZipFile(submissions, "w") as archive:
             for student in ("José", "Zoë"):
-                archive.write(lab, f"{student}/{lab.name}")
+                archive.write(LAB, f"{student}/{LAB.name}")
     else:
         (submissions / "José").mkdir(parents=True)
-        (submissions / "José" / lab.name).write_bytes(lab.read_bytes())
+        (submissions / "José" / LAB.name).write_bytes(LAB.read_bytes())
     done = in_c_locale("grade", submissions, "--jobs", "1", "--out", tmp_path / "out")
     assert done.returncode == 0, done.stderr
     assert done.stdout.isascii()
@@ -162,4 +166,4 @@ def test_file_name_bytes_and_unknown_characters_can_be_adjacent():
     stream = io.TextIOWrapper(raw, encoding="ascii", errors="surrogateescape")
     print_anywhere(stream)
     print("\udcc3\udca9→😀", end="", file=stream, flush=True)
-    assert raw.getvalue() == b"\xc3\xa9\\u2192\\ud83d\\ude00"
+    assert raw.getvalue() == rb"\udcc3\udca9\u2192\U0001f600"

@@ -70,7 +70,7 @@ def grade_file(
         made = page(result, submission.lab.title, student or "feedback", Path(path).name)
         html.write_text(made, encoding="utf-8", errors="backslashreplace")
     if as_json:
-        print(json.dumps(result.to_dict() | {"file": str(path)}, indent=2, ensure_ascii=False))
+        print(json.dumps(result.to_dict() | {"file": str(path)}, indent=2))
     else:
         print(as_text(result))
         print(f"\nThis is the grade of {path.name}, without any unsaved changes. It is in:")
@@ -205,7 +205,7 @@ def grade_folders(
     rows = annotated(entries, rows)
     written = write_outputs(entries, rows, out, students, columns, members)
     if as_json:
-        print(json.dumps(rows, indent=1, ensure_ascii=False))
+        print(json.dumps(rows, indent=1))
     else:
         print(summary(rows, out))
     if students is not None or not as_json:

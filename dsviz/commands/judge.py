@@ -37,10 +37,10 @@ def judge_files(
         try:
             line = _judge(path, budget or Budget(), reading or Reading())
         except DsvizError as error:
-            _say(err or sys.stderr, str(error))
+            print(error, file=err or sys.stderr, flush=True)
             status = 2
         else:
-            _say(out or sys.stdout, f"{shown_path(path)}: {line}")
+            print(f"{shown_path(path)}: {line}", file=out or sys.stdout, flush=True)
     return status
 
 
@@ -63,13 +63,3 @@ def _judge(path: str | os.PathLike[str], budget: Budget, reading: Reading) -> st
 
 def _many(count: int, what: str) -> str:
     return f"{count:,} {what}" if count == 1 else f"{count:,} {what}s"
-
-
-def _say(stream: TextIO, line: str) -> None:
-    """Print a line, also where the terminal does not know all its characters."""
-    try:
-        print(line, file=stream)
-    except UnicodeEncodeError:
-        encoding = getattr(stream, "encoding", None) or "ascii"
-        print(line.encode(encoding, "backslashreplace").decode(encoding), file=stream)
-    stream.flush()
