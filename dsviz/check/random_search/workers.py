@@ -7,8 +7,6 @@ does not depend on which worker was the fastest.
 
 from __future__ import annotations
 
-import importlib.util
-import io
 import os
 import pickle
 from collections import deque
@@ -18,7 +16,7 @@ from functools import lru_cache
 from itertools import islice
 from typing import Any
 
-from dsviz.errors import DsvizError, listed
+from dsviz.errors import DsvizError
 from dsviz.texts import progress_stream
 
 __all__ = ["awaited", "in_order", "packed", "show_progress"]
@@ -36,9 +34,8 @@ def in_order(
     """Yield (seed, ``work(job, seed)``) in the order of the seeds.
 
     Without an executor each seed is worked on when it is asked for. With one, a caller that stops
-    early leaves the batches under way to end by themselves. `work` and `job` travel by pickle;
-    what a notebook defines travels by cloudpickle where that is installed, else DsvizError says
-    what to do.
+    early leaves the batches under way to end by themselves. `work` and `job` travel by
+    cloudpickle, which also sends what a notebook defines.
     """
     if executor is None:
         for seed in seeds:
@@ -84,43 +81,12 @@ def _unpacked(sent: bytes) -> tuple[Callable, Any]:
     return pickle.loads(sent)
 
 
-class _Watched(pickle.Pickler):
-    """A pickler that notes what a worker could not import: classes and functions of a notebook."""
-
-    def __init__(self, file: io.BytesIO) -> None:
-        super().__init__(file)
-        self.at_home: set[str] = set()
-
-    def reducer_override(self, obj: Any) -> Any:
-        if getattr(obj, "__module__", None) == "__main__" and hasattr(obj, "__qualname__"):
-            self.at_home.add(obj.__qualname__)
-        return NotImplemented
-
-
 def packed(value: Any, argument: str = "executor", instead: str = "leave out executor=") -> bytes:
     """Return `value` as bytes that another process can read.
 
     Raises DsvizError naming the argument, and what else to do, for what cannot be sent.
     """
-    file = io.BytesIO()
-    pickler, reason = _Watched(file), ""
-    try:
-        pickler.dump(value)
-    except Exception as error:  # pickle raises several kinds for what it cannot take
-        reason = str(error)
-    if not reason and not pickler.at_home:
-        return file.getvalue()
-    if importlib.util.find_spec("cloudpickle") is not None:
-        return _by_cloudpickle(value, argument, instead)
-    what = listed(pickler.at_home) if pickler.at_home else f"part of the scenario ({reason})"
-    raise DsvizError(
-        f"{argument}: another process cannot see {what} of this notebook; put the code in a .py "
-        f"file beside it and import it, or install cloudpickle, or {instead}"
-    )
-
-
-def _by_cloudpickle(value: Any, argument: str, instead: str) -> bytes:
-    import cloudpickle
+    import cloudpickle  # not at the top, because the web edition does not have it
 
     try:
         return cloudpickle.dumps(value)

@@ -1,9 +1,9 @@
 """Hunting: what is found, how small it becomes, and that workers change nothing."""
 
 import dataclasses
-import importlib.util
 import json
 import multiprocessing
+import threading
 import time
 from concurrent.futures import Executor, Future, ProcessPoolExecutor, ThreadPoolExecutor
 from functools import partial
@@ -214,21 +214,15 @@ def test_seeds_may_go_on_for_ever():
     assert hunt(hunted.store(), forever(), Schedule(), executor=Backwards())
 
 
-def test_what_a_notebook_defines_needs_cloudpickle(monkeypatch):
-    class Mine(quorum.Coordinator):
-        pass
-
-    monkeypatch.setattr(Mine, "__module__", "__main__")
-    monkeypatch.setattr(importlib.util, "find_spec", lambda name: None)
-    scenario = hunted.store().with_nodes(k1=Mine(R=1, W=1))
-    with pytest.raises(DsvizError, match=r"executor: .*Mine of this notebook; put .* cloudpickle"):
+def test_what_cannot_be_sent_is_refused_with_advice():
+    lock = threading.Lock()
+    scenario = dataclasses.replace(hunted.store(), checks=(lambda t: lock and hunted.fresh(t),))
+    with pytest.raises(DsvizError, match=r"executor: this cannot be sent .* leave out executor="):
         hunt(scenario, range(40), Schedule(), executor=Backwards())
     assert hunt(scenario, range(40), Schedule())  # without workers nothing has to travel
 
 
-def test_with_cloudpickle_it_travels():
-    pytest.importorskip("cloudpickle", reason="cloudpickle is missing; pip install cloudpickle")
-
+def test_a_class_that_no_worker_can_import_travels():
     class Mine(quorum.Coordinator):
         pass
 
