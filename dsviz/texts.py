@@ -1,28 +1,27 @@
 """Text files as people save them, and text on consoles that do not know every character.
 
-Editors and shells on Windows write a byte-order mark, UTF-16 and other line ends. Whatever a
-command reads as text goes through `decoded`, so each of them reads the same files.
+Editors, shells and spreadsheets on Windows write a byte-order mark, UTF-16, Windows-1252 and other
+line ends. `decoded` reads them all. A JSON file needs only ``json.loads(data)``.
 """
 
 from __future__ import annotations
 
-import codecs
 import io
+import json
+import logging
 import os
 import sys
 from pathlib import Path
-from typing import TextIO
+from typing import NamedTuple, TextIO
 
 from dsviz.errors import DsvizError
 
-# The longer marks first: that of UTF-32 begins with that of UTF-16.
-_MARKS = {
-    codecs.BOM_UTF32_LE: "utf-32",
-    codecs.BOM_UTF32_BE: "utf-32",
-    codecs.BOM_UTF8: "utf-8-sig",
-    codecs.BOM_UTF16_LE: "utf-16",
-    codecs.BOM_UTF16_BE: "utf-16",
-}
+
+class Decoded(NamedTuple):
+    """A file's text. Unless it `is_unicode`, its accented letters may be the wrong ones."""
+
+    text: str
+    is_unicode: bool
 
 
 def progress_stream() -> TextIO:
@@ -41,46 +40,27 @@ def read_text(path: Path) -> str:
     except OSError as error:
         raise DsvizError(f"{path} cannot be read: {error.strerror}") from None
     try:
-        return decoded(data)
+        return decoded(data).text
     except DsvizError as error:
         raise DsvizError(f"{path}: {error}") from None
 
 
-def decoded(data: bytes) -> str:
-    """Return what `data` says as text, with ``\\n`` at the end of each line.
+def decoded(data: bytes, code_page: str = "cp1252") -> Decoded:
+    """Read UTF-8, UTF-16, UTF-32 or else `code_page`, and end each line with ``\\n``.
 
-    UTF-8, and UTF-16 or UTF-32 that is marked as such or can be nothing else. Raises DsvizError
-    naming the first line that is no text: which letter a byte of an older code page stands for
-    cannot be known.
+    Raises DsvizError for a binary file.
     """
-    encoding = encoding_of(data)
-    try:
-        text = data.decode(encoding)
-        bad = text.find("\0")
-        line = text.count("\n", 0, bad) + 1
-    except UnicodeDecodeError as error:
-        bad, line = error.start, data.count(b"\n", 0, error.start) + 1
-    if bad >= 0:
-        raise DsvizError(
-            f"line {line} is not valid UTF-8; save the file as uncompressed UTF-8 text"
-        )
-    return text.replace("\r\n", "\n").replace("\r", "\n")
+    from bs4 import UnicodeDammit  # not at the top, because the web edition does not have it
 
-
-def encoding_of(data: bytes) -> str:
-    """Return the encoding that the first bytes tell; without a sign of another one, UTF-8."""
-    for mark, encoding in _MARKS.items():
-        if data.startswith(mark):
-            return encoding
-    # What the commands read begins with ASCII: in UTF-16 every other byte of that is 0.
-    head = data[:4]
-    if len(data) % 2 == 0 and len(head) == 4:
-        low, high = head[::2], head[1::2]
-        if not any(high) and all(low):
-            return "utf-16-le"
-        if not any(low) and all(high):
-            return "utf-16-be"
-    return "utf-8"
+    logging.getLogger("bs4.dammit").setLevel(logging.ERROR)  # it warns about an empty file
+    # The first encoding that fits wins, and Latin-1 fits any bytes. A statistical detector reads
+    # some valid UTF-8 as a code page, which would garble names and change a secret's seeds.
+    read = UnicodeDammit(data, user_encodings=[json.detect_encoding(data), code_page, "latin-1"])
+    text = (read.unicode_markup or "").replace("\r\n", "\n").replace("\r", "\n")
+    if "\0" in text:
+        line = text.count("\n", 0, text.index("\0")) + 1
+        raise DsvizError(f"line {line} is not text; save the file as uncompressed UTF-8 text")
+    return Decoded(text, str(read.original_encoding).startswith("utf"))
 
 
 def restart_in_utf8_mode() -> None:

@@ -47,7 +47,7 @@ def names(file):
 
 
 @pytest.mark.parametrize("mark", ["", "\ufeff"])
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16-le", "utf-16-be", "utf-32"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be", "utf-32-le"])
 def test_unicode_files_are_read_without_a_message(file, mark, encoding, capsys):
     file.write_bytes((mark + TEXT).encode(encoding))
     assert kept() == ANSWERS
@@ -60,17 +60,14 @@ def test_unicode_files_are_read_without_a_message(file, mark, encoding, capsys):
 @pytest.mark.parametrize(
     ("encoding", "text"), [("cp1252", "größer – 5 €"), ("cp932", "表"), ("cp1251", "кворум")]
 )
-def test_code_page_is_read_and_the_original_is_backed_up(file, encoding, text, capsys):
-    data = f'{{"text": "{text}", "number": 3}}'.encode(encoding)
-    file.write_bytes(data)
-    assert answer("number") == 3
-    if encoding != "cp1251":  # On a system with another code page, it looks like cp1252.
-        assert answer("text") == text
+def test_code_page_is_set_aside_until_it_is_saved_as_utf8(file, encoding, text, capsys):
+    content, aside = f'{{"text": "{text}"}}', file.with_suffix(".broken")
+    file.write_bytes(content.encode(encoding))
     keep("new", 1)
-    keep("new", 2)
-    assert set(json.loads(file.read_text())) == {"text", "number", "new"}
-    assert file.with_suffix(".original").read_bytes() == data
-    assert capsys.readouterr().err.count("answers.original") == 1
+    assert aside.read_bytes() == content.encode(encoding)
+    assert capsys.readouterr().err.count("not saved as UTF-8") == 1
+    aside.write_bytes(content.encode())
+    assert (answer("text"), answer("new")) == (text, 1)
 
 
 @pytest.mark.parametrize("data", [b'{"a": 1,', b"", b"[1]", b"\0" * 9, b"\xff\xfe{", b"[" * 9999])
@@ -94,7 +91,7 @@ def test_repaired_file_is_restored(file):
     assert kept() == json.loads(file.read_text()) == {"a": 1, "b": 2}
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "cp1252"])
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("newer", [{}, {"mine/E2": 4}])
 def test_good_file_set_aside_by_the_release_is_restored_once(file, encoding, newer, capsys):
     file.with_suffix(".broken").write_bytes(TEXT.encode(encoding))

@@ -31,7 +31,7 @@ MAY_IMPORT = {
     "trace": {"errors"},
     "narration": {"errors", "trace"},
     "content": {"errors", "narration", "__version__"},
-    "answers": {"content", "notices", "texts"},
+    "answers": {"content", "notices"},
     "sim": GROUND - {"content"},
     # A cluster says what it promises, so it names the checks that hold it to that.
     "concepts": GROUND | {"sim", "check"},

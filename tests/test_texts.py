@@ -11,8 +11,10 @@ from pathlib import Path
 
 import pytest
 
+from dsviz.classroom.course import secret_in
 from dsviz.commands.replay import replay
 from dsviz.errors import DsvizError
+from dsviz.grading.variant import seed_of
 from dsviz.texts import decoded, print_anywhere, progress_stream, read_text
 
 FOUND = Path(__file__).parent / "golden" / "found"
@@ -34,22 +36,53 @@ SAVED = {
 
 @pytest.mark.parametrize("how", SAVED)
 def test_it_is_the_same_text_however_it_was_saved(how):
-    assert decoded(SAVED[how]) == TEXT
+    assert decoded(SAVED[how]) == (TEXT, True)
 
 
 @pytest.mark.parametrize("data", [b"", b"a", b"ab", b"\xef\xbb\xbf"])
-def test_short_files(data):
-    assert decoded(data) == data.decode("utf-8-sig")
+def test_short_files(data, caplog):
+    assert decoded(data).text == data.decode("utf-8-sig")
+    assert not caplog.records
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
+@pytest.mark.parametrize("name", ["JOSÉ NÚÑEZ", "Šimon Žák", "Seán O’Neil", "Zoë", "Søren Ågård"])
+def test_one_accented_name_is_enough_to_tell_the_encoding(name, encoding):
+    text = f"Name,ID\n{name},66947\nAda Byron,6207\n"
+    assert decoded(text.encode(encoding)) == (text, encoding != "cp1252")
+
+
+def test_a_byte_that_windows_1252_lacks_leaves_the_rest_readable():
+    assert decoded(b"Jos\xe9 \x81") == ("José \x81", False)
+
+
+# The seeds were computed at commit 75bfdb57. A grade can be disputed years later.
+SEEDS = {
+    "Zk3-9fQx_LmA7tRw2YcB0pHs5VdNe8Uj": 484433637,
+    "größer§ÄÖÜ€é ßüñ-2026": 637076638,
+    "My 秘密の鍵-课程密码-пароль-😀": 690149091,
+    "two lines, with\r\na Windows line end": 140394055,
+    "a]{$~|`^}<#*&%@\\!?": 559957094,
+}
+
+
+@pytest.mark.parametrize("mark", ["", "\ufeff"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be", "utf-16", "utf-32"])
+@pytest.mark.parametrize("secret", SEEDS)
+def test_an_existing_secret_gives_the_same_seeds(secret, encoding, mark, tmp_path):
+    path = tmp_path / "course.secret"
+    path.write_bytes(f"{mark}{secret}\r\n".encode(encoding))
+    assert seed_of(secret_in(path), "04-quorum", "ada", 0) == SEEDS[secret]
 
 
 @pytest.mark.parametrize(
     ("data", "line"),
-    [(b"one\ntw\xf6\n", 2), (b"PK\x03\x04\x00\x00", 1), (codecs.BOM_UTF16_LE + b"a\x00b", 1)],
+    [(b"one\ntw\0\n", 2), (b"PK\x03\x04\x00\x00", 1), (codecs.BOM_UTF16_LE + b"a\x00b", 1)],
 )
 def test_what_is_no_text_is_said_with_its_line(data, line, tmp_path):
     path = tmp_path / "file"
     path.write_bytes(data)
-    with pytest.raises(DsvizError, match=f"file: line {line} is not valid UTF-8; save"):
+    with pytest.raises(DsvizError, match=f"file: line {line} is not text; save"):
         read_text(path)
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import locale
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
@@ -11,11 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from dsviz.notices import notify
-from dsviz.texts import encoding_of
 
-# In the East Asian code pages, the second byte of a character can be a backslash, which breaks
-# the JSON in any other encoding. Latin-1 comes last because it accepts every byte.
-CODE_PAGES = ("cp1252", "cp932", "gbk", "cp950", "latin-1")
 SESSION_ONLY = "You can continue, but new answers will be lost when Python or the kernel restarts."
 OTHER_FOLDER = "set the environment variable DSVIZ_HOME to a folder that you can write to"
 
@@ -117,7 +112,6 @@ class AnswerFile:
         try:
             self.path.parent.mkdir(parents=True, exist_ok=True)
             temporary.write_text(json.dumps(answers, indent=1, sort_keys=True), encoding="utf-8")
-            self._back_up_code_page()
             os.replace(temporary, self.path)
         except OSError as error:
             with suppress(OSError):
@@ -131,22 +125,6 @@ class AnswerFile:
             return False
         self._reported.discard("unsaved")  # A later failure is a new problem.
         return True
-
-    def _back_up_code_page(self) -> None:
-        """Copy a file that is not in Unicode, because its code page was only a guess."""
-        try:
-            data = self.path.read_bytes()
-        except FileNotFoundError:
-            return
-        try:
-            data.decode(encoding_of(data))
-        except UnicodeDecodeError:
-            backup = _reserve(self.path.with_suffix(".original"))
-            backup.write_bytes(data)
-            notify(
-                f"{self.path} was not saved as UTF-8, so it is being converted. If any characters "
-                f"in your answers look wrong, copy the text from the original file, {backup}."
-            )
 
     def _report(self, problem: str, message: str) -> None:
         if problem not in self._reported:
@@ -171,17 +149,9 @@ def _locked(folder: Path) -> Iterator[None]:
 def _parse(data: bytes) -> dict[str, Any]:
     """Return the answers in a file's bytes. Raises ValueError with the reason if it is damaged."""
     try:
-        return _parse_text(data.decode(encoding_of(data)))
+        answers = json.loads(data)
     except UnicodeDecodeError:
-        for encoding in (locale.getencoding(), *CODE_PAGES):
-            with suppress(ValueError, LookupError):
-                return _parse_text(data.decode(encoding))
-        raise ValueError("the file is not valid JSON in any known encoding") from None
-
-
-def _parse_text(text: str) -> dict[str, Any]:
-    try:
-        answers = json.loads(text.lstrip("\ufeff"))
+        raise ValueError("the file is not saved as UTF-8") from None
     except json.JSONDecodeError as error:
         raise ValueError(f"invalid JSON at line {error.lineno}, column {error.colno}") from None
     except RecursionError:

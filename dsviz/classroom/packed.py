@@ -13,6 +13,7 @@ import re
 import struct
 import zlib
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path, PurePosixPath
@@ -21,6 +22,7 @@ from zipfile import ZIP_DEFLATED, ZIP_STORED, BadZipFile, ZipFile, ZipInfo
 
 from dsviz.errors import DsvizError
 from dsviz.grading.submission import MAX_BYTES, content_of
+from dsviz.texts import decoded
 
 MOST_FILES = 60_000  # in one zip; a class of a thousand brings some thousands
 MOST_INNER_BYTES = 250_000_000  # of a zip within another one: it is held in memory
@@ -257,10 +259,8 @@ def _table(archive: ZipFile, path: Path) -> _Packed:
 def _name(info: ZipInfo) -> str:
     """Return a name as it was meant: a Mac writes UTF-8 without saying so."""
     if not info.flag_bits & 0x800:
-        try:
-            return info.filename.encode("cp437").decode("utf-8")
-        except UnicodeError:
-            pass
+        with suppress(UnicodeEncodeError, DsvizError):  # newer zips may have a Unicode name too
+            return decoded(info.filename.encode("cp437"), "cp437").text
     return info.filename
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Literal, NamedTuple
 
 from dsviz.errors import DsvizError
-from dsviz.texts import encoding_of
+from dsviz.texts import decoded
 
 MAX_BYTES = 20_000_000
 _WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # .xlsx, .ods and .numbers; binary .xls
@@ -56,19 +56,16 @@ def _text(path: Path) -> tuple[str, str]:
     if data.startswith(_WORKBOOKS):
         raise DsvizError(f"{path} is a workbook; in your spreadsheet, save it as CSV UTF-8")
     try:
-        text, note = data.decode(encoding_of(data)), ""
-    except UnicodeDecodeError:
-        # Macintosh files keep most accented letters where Windows keeps punctuation.
-        mac = sum(0x80 <= byte < 0xA0 for byte in data) > sum(byte >= 0xC0 for byte in data)
-        text = data.decode("mac_roman" if mac else "cp1252", "replace")
-        guess = "Mac Roman" if mac else "Windows-1252"
-        note = (
-            f"{path.name} is not UTF-8, so it was read as {guess}. "
-            "If names look wrong, save it as CSV UTF-8."
-        )
-    if "\0" in text:
-        raise DsvizError(f"{path} is not a text file; in your spreadsheet, save it as CSV UTF-8")
-    return text.removeprefix("\ufeff"), note
+        text, is_unicode = decoded(data)
+    except DsvizError:
+        raise DsvizError(
+            f"{path} is not a text file; in your spreadsheet, save it as CSV UTF-8"
+        ) from None
+    note = (
+        f"{path.name} is not UTF-8, so it was read as Windows-1252. "
+        "If names look wrong, save it as CSV UTF-8."
+    )
+    return text.removeprefix("\ufeff"), "" if is_unicode else note
 
 
 def _rows(text: str, separator: str, path: Path, strict: bool = False) -> list[list[str]]:

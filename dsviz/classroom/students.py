@@ -15,7 +15,7 @@ from dsviz.classroom.platforms import Submitter, owners
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import MAX_BYTES, Submission, parsed, read_submission
-from dsviz.texts import decoded, encoding_of
+from dsviz.texts import decoded
 
 MOST_NOTEBOOKS = 100  # of one student; a course has twenty labs
 MOST_BYTES = 500_000_000  # of one student's notebooks together
@@ -102,19 +102,19 @@ def _is_notebook_inside(path: Path) -> bool:
     if path.suffix.lower() not in ("", ".json", ".txt") or size_at(path) > MAX_BYTES:
         return False
     try:
-        content = _as_utf8(content_at(path))
+        text = decoded(content_at(path)).text
     except DsvizError:
         return False
-    return b'"nbformat"' in content and b'"cells"' in content
+    return '"nbformat"' in text and '"cells"' in text
 
 
 def notebook_at(path: Path) -> bytes:
-    """Return the content of a notebook that `handed_in` yielded, in UTF-8.
+    """Return the content of a notebook that `handed_in` yielded.
 
     Raises DsvizError; `NoNotebook` and `CannotUnpack` where there is nothing that could get a mark.
     """
     if _named_as_notebook(path.name) or _is_notebook_inside(path):
-        return _as_utf8(content_at(path))
+        return content_at(path)
     inside = beneath(path)
     if not inside:
         if is_zip(path):
@@ -163,16 +163,6 @@ def lab_at(path: Path) -> str:
     except DsvizError:
         named = (plain_name(path).stem, *path.parts)
         return next((slug for slug in all_labs() if slug in named), "")
-
-
-def _as_utf8(content: bytes) -> bytes:
-    """Return a notebook as Jupyter writes it, when a shell has saved it in UTF-16."""
-    if encoding_of(content) in ("utf-8", "utf-8-sig"):
-        return content
-    try:
-        return decoded(content).encode()
-    except (DsvizError, UnicodeError):
-        return content
 
 
 def plain_name(path: Path) -> Path:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import importlib.util
 import linecache
 import sys
@@ -21,7 +20,6 @@ from dsviz.grading.submission import read_submission
 from dsviz.real._gateway import gateway_for
 from dsviz.sim.node import Client, Node
 from dsviz.sim.scenario import Scenario, _as_node
-from dsviz.texts import read_text
 
 System = Scenario | dict[str, Node]
 MODULE = "__served__"
@@ -105,8 +103,8 @@ def _run(path: Path) -> dict[str, Any]:
 
 def _source(path: Path) -> str:
     try:
-        return read_text(path)
-    except DsvizError:
-        with contextlib.suppress(OSError, SyntaxError, UnicodeError):  # it may declare its encoding
-            return importlib.util.decode_source(path.read_bytes())
-        raise
+        return importlib.util.decode_source(path.read_bytes())  # as Python itself reads it
+    except OSError as error:
+        raise DsvizError(f"{path} cannot be read: {error.strerror}") from None
+    except (SyntaxError, UnicodeError):
+        raise DsvizError(f"{path} is not valid UTF-8; save it again in that encoding") from None

@@ -301,7 +301,7 @@ def content_of(path: Path) -> bytes:
 def notebook_of(content: bytes, path: Path) -> dict[str, Any]:
     """Return the notebook as data; its cells are a list of dictionaries."""
     try:
-        notebook = json.loads(content.decode("utf-8-sig"))
+        notebook = json.loads(content)
     except (ValueError, RecursionError):
         raise DsvizError(f"{path} is not a notebook: {cause(content)}") from None
     if isinstance(notebook, dict) and notebook.get("nbformat") == 3:

@@ -43,7 +43,7 @@ def seed_of(secret: str, lab: str, student: str, place: int) -> int:
 def read_secret(path: Path) -> str:
     """Return the secret in a file. Raises DsvizError when it is too short to be one."""
     try:
-        secret = decoded(path.read_bytes()).strip()
+        secret = decoded(path.read_bytes()).text.strip()
     except (OSError, DsvizError) as error:
         raise DsvizError(f"the course secret {path} could not be read ({error})") from None
     if len(secret) < LEAST:

@@ -143,7 +143,7 @@ LISTS = {
     "Excel's hint": ("sep=;\n" + PLAIN.replace(",", ";")).encode(),
     "Unicode text": PLAIN.replace(",", "\t").replace("\n", "\r\n").encode("utf-16"),
     "Windows": PLAIN.replace("\n", "\r\n").encode("cp1252"),
-    "Macintosh": PLAIN.replace("\n", "\r").encode("mac_roman"),
+    "line ends of old Macs": PLAIN.replace("\n", "\r").encode(),
     "upper case": PLAIN.upper().encode("utf-8-sig"),
     "a title and blank rows": ("Fall 2026,,\n,,\n" + PLAIN.replace("\n", "\n\n") + ",,\n").encode(),
     "zeros dropped": PLAIN.replace("004", "4").encode(),
@@ -159,6 +159,12 @@ def test_a_list_is_read_however_it_was_saved(saved, known_as, filled):
     assert ([row[-1] for row in rows], complete) == ([LAB, "8", ""], True)
     assert "josé" in rows[1][0].lower()
     assert "ben ito" in said.lower()
+
+
+def test_a_list_in_another_code_page_is_matched_by_id_with_a_warning(filled):
+    rows, said, complete = filled(PLAIN.encode("mac_roman"), {folder("0421"): 8})
+    assert ([row[-1] for row in rows], complete) == ([LAB, "8", ""], True)
+    assert "If names look wrong, save it as CSV UTF-8" in said
 
 
 def test_one_name_per_line(filled):

@@ -15,6 +15,7 @@ from real_support import CAPSTONE
 from dsviz import Trace
 from dsviz.commands._serve_source import from_notebook, from_python
 from dsviz.commands.cli import main
+from dsviz.errors import DsvizError
 
 pytestmark = pytest.mark.engine
 
@@ -91,11 +92,18 @@ def test_files_beside_the_served_one_do_not_replace_modules_of_python(tmp_path):
         terminal.type("save run.html")
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "cp1252"])
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "cp1252"])
 def test_a_file_saved_on_windows_is_read(encoding, tmp_path):
     path = tmp_path / "store.py"
     path.write_text(f"# coding: {encoding}\n{STORE}", encoding=encoding, newline="\r\n")
     assert list(from_python(path, None)) == ["s1", "s2", "s3"]
+
+
+def test_a_file_that_python_cannot_decode_is_refused(tmp_path):
+    path = tmp_path / "store.py"
+    path.write_text(STORE, encoding="utf-16")
+    with pytest.raises(DsvizError, match="is not valid UTF-8; save it again"):
+        from_python(path, None)
 
 
 def test_a_lab_that_is_no_store_is_served_with_its_own_clients():

@@ -115,7 +115,7 @@ def _text(path: str | os.PathLike[str], name: str) -> str:
         reason = getattr(error, "strerror", None) or str(error)
         raise DsvizError(f"{name} cannot be read ({reason}); check the path") from None
     try:
-        return decoded(data)
+        return decoded(data).text
     except DsvizError as error:
         raise DsvizError(f"{name}: {error}") from None
 

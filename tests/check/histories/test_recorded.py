@@ -257,9 +257,9 @@ READ = '{"type": "invoke", "op": 0, "process": "A", "f": "read", "key": "x", "va
         # no history at all
         ("hello\n", "line 1 starts with 'hello', which is not a known history format"),
         ("[1, 2]", "which is not a known history format"),
-        (b"INFO  jepsen\nabc \xff\xfe", "line 2 is not valid UTF-8"),
-        (b"\x00\x01\x02", "line 1 is not valid UTF-8"),
-        ("INFO\n\n\0", "line 3 is not valid UTF-8"),
+        (b"INFO  jepsen\nabc \xff\x00", "line 2 is not text"),
+        (b"\x00\x01\x02", "line 1 is not text"),
+        ("INFO\n\n\0", "line 3 is not text"),
     ],
 )
 def test_a_broken_file_is_told_in_one_sentence(content, message: str, tmp_path: Path):
