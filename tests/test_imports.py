@@ -19,9 +19,11 @@ ROOT = Path(__file__).resolve().parent.parent
 # What each part may import, besides its own part. The ground floor lies under everything else.
 GROUND = {
     "errors", "old_names", "texts", "trace", "laws", "views", "narration", "content", "_interrupts",
+    "_files",
 }  # fmt: skip
 MAY_IMPORT = {
     "_interrupts": set(),
+    "_files": set(),
     "errors": set(),
     "views": set(),
     "notices": set(),
@@ -31,7 +33,7 @@ MAY_IMPORT = {
     "trace": {"errors"},
     "narration": {"errors", "trace"},
     "content": {"errors", "narration", "__version__"},
-    "answers": {"content", "notices"},
+    "answers": {"content", "notices", "_files"},
     "sim": GROUND - {"content"},
     # A cluster says what it promises, so it names the checks that hold it to that.
     "concepts": GROUND | {"sim", "check"},

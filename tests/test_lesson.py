@@ -111,7 +111,7 @@ def test_where_nothing_can_be_kept_a_click_says_so_and_all_cells_run(monkeypatch
     def full(*_):
         raise OSError("No space left on device")
 
-    monkeypatch.setattr("dsviz.answers.os.replace", full)
+    monkeypatch.setattr("os.replace", full)
     form = lesson.predict("x/E1", "How many?")
     click(form, "commit", value=1)
     assert "No space left on device" in form._view["problem"]

@@ -9,6 +9,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
+from dsviz._files import write_atomically
 from dsviz.notices import notify
 
 SESSION_ONLY = "You can continue, but new answers will be lost when Python or the kernel restarts."
@@ -107,15 +108,9 @@ class AnswerFile:
         return found
 
     def _save(self, answers: dict[str, Any]) -> bool:
-        # Renaming a complete file survives a crash; the process id keeps two kernels apart.
-        temporary = self.path.with_suffix(f".{os.getpid()}.new")
         try:
-            self.path.parent.mkdir(parents=True, exist_ok=True)
-            temporary.write_text(json.dumps(answers, indent=1, sort_keys=True), encoding="utf-8")
-            os.replace(temporary, self.path)
+            write_atomically(self.path, json.dumps(answers, indent=1, sort_keys=True))
         except OSError as error:
-            with suppress(OSError):
-                temporary.unlink()
             self._report(
                 "unsaved",
                 f"Your answers cannot be saved in {self.path.parent} ({_reason(error)}). "

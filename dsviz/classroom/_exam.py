@@ -14,9 +14,10 @@ from random import Random
 import jinja2
 
 from dsviz import __version__
+from dsviz._files import write_atomically
 from dsviz.classroom import _pools
 from dsviz.classroom._exam_kinds import MINUTES_EACH, choose, listing, offered
-from dsviz.classroom.many import _write, results_name
+from dsviz.classroom.many import results_name
 from dsviz.classroom.roster import Roster, _id, squashed
 from dsviz.classroom.spreadsheet import as_text, write_sheet
 from dsviz.errors import DsvizError
@@ -158,14 +159,14 @@ def write_exam(exam: Exam, students: Sequence[Student], out: Path, pool: int) ->
     for student in students:
         form, key, sheet, answers = exam.pages(student)
         name = f"{results_name(student.id)}.html"
-        _write(out / "forms" / name, exam.document([form]))
-        _write(out / "keys" / name, exam.document([key]))
+        write_atomically(out / "forms" / name, exam.document([form]))
+        write_atomically(out / "keys" / name, exam.document([key]))
         forms.append(form)
         sheets.append(sheet)
         rows.append([as_text(cell) for cell in (student.id, student.name, *answers)])
-    _write(out / "all-forms.html", exam.document(forms))
-    _write(out / "all-keys.html", exam.document(sheets))
-    _write(out / "kinds.txt", listing(exam.kinds) + "\n")
+    write_atomically(out / "all-forms.html", exam.document(forms))
+    write_atomically(out / "all-keys.html", exam.document(sheets))
+    write_atomically(out / "kinds.txt", listing(exam.kinds) + "\n")
     write_sheet(out / "answers.csv", rows)
     if pools:
         (out / "canvas-qti.zip").write_bytes(canvas)
@@ -175,5 +176,5 @@ def write_exam(exam: Exam, students: Sequence[Student], out: Path, pool: int) ->
     values |= {"left_out": [one for one in exam.lessons if one not in asked]}
     values |= {"needed": MINUTES_EACH * len(exam.kinds), "out": out}
     about = _TEMPLATES.get_template("exam_about.txt").render(values)
-    _write(out / "about.txt", f"{about}\n")
+    write_atomically(out / "about.txt", f"{about}\n")
     return about

@@ -14,8 +14,9 @@ from typing import Any
 import jinja2
 from tqdm import tqdm
 
+from dsviz._files import write_atomically
 from dsviz.classroom.feedback import MOST_EVENTS
-from dsviz.classroom.many import Row, _write, results_name, task_of
+from dsviz.classroom.many import Row, results_name, task_of
 from dsviz.classroom.work import Task
 from dsviz.content._steps import is_problem
 from dsviz.draw.columns import as_json
@@ -73,7 +74,7 @@ def write_sheets(
     for file, (future, saved, key) in tqdm(futures.items(), unit="sheet", disable=None):
         try:
             sheets[file] = future.result()
-            _write(saved, json.dumps(sheets[file] | {"key": key}))
+            write_atomically(saved, json.dumps(sheets[file] | {"key": key}))
         except Exception as error:  # a sandbox or a worker has failed, so the result is not kept
             sheets[file] = {"reason": f"an error occurred ({error}); run the command again"}
     return _write_pages([row | {"sheet": sheets[row["file"]]} for row in chosen], folder)
@@ -102,9 +103,9 @@ def _write_pages(rows: Sequence[Row], folder: Path) -> list[str]:
         about = {"student": row["student"], "lab": lab.slug, "title": lab.title}
         pages.append(about | {"rules": rules.titles(lab), "questions": questions})
         name = f"{results_name(row['file'])}.html"
-        _write(folder / "sheets" / name, _page("question_sheets.html", sheets=pages[-1:]))
-        _write(folder / "keys" / name, _key(pages[-1]))
-    _write(folder / "all-sheets.html", _page("question_sheets.html", sheets=pages))
+        write_atomically(folder / "sheets" / name, _page("question_sheets.html", sheets=pages[-1:]))
+        write_atomically(folder / "keys" / name, _key(pages[-1]))
+    write_atomically(folder / "all-sheets.html", _page("question_sheets.html", sheets=pages))
     return [f"Question sheets: {folder / 'all-sheets.html'}; keys: {folder / 'keys'}", *lines]
 
 

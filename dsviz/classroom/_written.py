@@ -10,7 +10,7 @@ from hashlib import sha256
 from itertools import count
 from pathlib import Path
 
-from dsviz.classroom.many import _write
+from dsviz._files import write_atomically
 from dsviz.grading.lab import all_labs
 
 _RECORD = ".written.json"
@@ -69,7 +69,7 @@ def recorded(out: Path, labs: Collection[str]) -> Iterator[list[str]]:
         ours = {
             path.name: _hash(path) for path in paths if path.is_file() and path not in untouched
         }
-        _write(out / _RECORD, json.dumps(_record(out) | ours, indent=1))
+        write_atomically(out / _RECORD, json.dumps(_record(out) | ours, indent=1))
 
 
 def _backup(path: Path) -> Path:

@@ -24,6 +24,7 @@ from pathlib import Path
 from threading import Thread
 from typing import Any
 
+from dsviz._files import write_atomically
 from dsviz.classroom.feedback import page
 from dsviz.classroom.packed import SKIP as SKIP
 from dsviz.classroom.packed import CannotUnpack
@@ -211,24 +212,18 @@ def store(out: Path, key: str, row: Row) -> Row:
     html = row.pop("html", None)
     if html is not None:
         row["feedback"] = f"feedback/{name}.html"
-        _write(out / row["feedback"], html)
+        write_atomically(out / row["feedback"], html)
     if "evidence" in row:
-        _write(evidence_path(out, row), json.dumps(row.pop("evidence")))
-    _write(out / "results" / f"{name}.json", json.dumps(row, indent=1, ensure_ascii=False))
+        write_atomically(evidence_path(out, row), json.dumps(row.pop("evidence")))
+    write_atomically(
+        out / "results" / f"{name}.json", json.dumps(row, indent=1, ensure_ascii=False)
+    )
     return row
 
 
 def evidence_path(out: Path, row: Row) -> Path:
     """Return where the class report finds a notebook's code and failing runs."""
     return out / "evidence" / f"{results_name(row['file'])}.json"
-
-
-def _write(path: Path, text: str) -> None:
-    """Replace a file as a whole: an interrupted run leaves the old one or the new one."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    scratch = path.with_name(f".{path.name}.{os.getpid()}")
-    scratch.write_text(text, encoding="utf-8", errors="backslashreplace")
-    os.replace(scratch, path)
 
 
 def write_csv(rows: Iterable[Row], path: Path) -> None:

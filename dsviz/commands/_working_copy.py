@@ -10,7 +10,6 @@ import json
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from datetime import date
 from functools import cached_property
 from hashlib import sha256
@@ -18,6 +17,7 @@ from itertools import count
 from pathlib import Path
 from typing import NamedTuple
 
+from dsviz._files import write_atomically
 from dsviz.commands._releases import DIGITS, cells, checksum, closest_release, content, released
 from dsviz.errors import DsvizError
 
@@ -294,19 +294,10 @@ def _linked(source: Source, path: Path, figures: Mapping[Path, Path]) -> bytes:
 
 
 def _write(path: Path, data: bytes) -> None:
-    temporary = path.with_name(f".{path.name}.new")
     try:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        with temporary.open("wb") as file:
-            file.write(data)
-            file.flush()
-            os.fsync(file.fileno())
-        os.replace(temporary, path)
+        write_atomically(path, data)
     except OSError as error:
         raise DsvizError(
             f"cannot write {path} ({error.strerror}). Nothing was lost: make sure that the disk "
             "has free space and the folder is writable, then run the command again"
         ) from error
-    finally:
-        with suppress(OSError):
-            temporary.unlink()

@@ -14,6 +14,7 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
+from dsviz._files import write_atomically
 from dsviz.errors import DsvizError
 from dsviz.grading.sandbox import wire
 from dsviz.real._codec import Decoder
@@ -95,12 +96,7 @@ class FileDisk(Disk):
         self._limit = max(COMPACT_AFTER, 2 * len(content))
 
     def _replace(self, content: bytes) -> None:
-        temporary = self._path.with_suffix(".new")
-        with temporary.open("wb") as file:
-            file.write(content)
-            file.flush()
-            sync_file(file.fileno())
-        temporary.replace(self._path)
+        write_atomically(self._path, content)
         folder = os.open(self._path.parent, os.O_RDONLY)
         try:
             os.fsync(folder)

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import tempfile
 from pathlib import Path
 
+from dsviz._files import write_atomically
 from dsviz.content._installation import require_full_package
 from dsviz.content._steps import HINTS
 from dsviz.errors import DsvizError
@@ -23,12 +23,7 @@ def build_student_package(folder: Path, hints: int = 2, solutions: bool = False)
         raise DsvizError(f"hints={hints!r} must be a number from 0 to {len(HINTS)}")
     wheel, path = wheel_of(student_files(hints, solutions)), folder / FILENAME
     try:
-        folder.mkdir(parents=True, exist_ok=True)
-        # An interrupted build must not leave half a wheel behind.
-        with tempfile.TemporaryDirectory(dir=folder) as scratch:
-            draft = Path(scratch, FILENAME)
-            draft.write_bytes(wheel)
-            draft.replace(path)
+        write_atomically(path, wheel)
     except OSError as error:
         raise DsvizError(
             f"cannot write {path} ({error.strerror}); choose a folder that you can write to"
