@@ -52,6 +52,7 @@ MAY_IMPORT = {
     "grading": GROUND | {"check", "sim", "concepts", "dives", "problems", "shipped", "_cells"},
     "shipped": {"_covers"},
     "_covers": set(),
+    "_npm": {"errors", "_files"},
     "_cells": set(),
     # The second runtime reuses the engines' workspaces and the sandbox's encoding of values.
     "real": GROUND | {"sim", "engines", "grading", "notices", "__version__"},

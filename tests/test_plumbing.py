@@ -5,6 +5,8 @@ import os
 import pytest
 
 from dsviz._files import write_atomically
+from dsviz.errors import DsvizError
+from dsviz.slides import reveal
 
 
 def test_a_file_is_written_with_its_folder(tmp_path):
@@ -26,3 +28,22 @@ def test_a_failed_write_leaves_only_the_old_file(tmp_path, monkeypatch, step, er
     with pytest.raises(error):
         write_atomically(path, b"new")
     assert {file: file.read_bytes() for file in tmp_path.iterdir()} == {path: b"old"}
+
+
+@pytest.mark.skipif(os.name != "posix", reason="the stand-in for npm is a shell script")
+@pytest.mark.parametrize(
+    ("script", "message"),
+    [
+        ("echo offline >&2; exit 1", r"could not download reveal.*\(offline\).*or run `npm pack"),
+        ("while :; do :; done", "no response in 1 s"),
+        ("echo other > reveal.tgz", "has the wrong checksum"),
+    ],
+)
+def test_a_failed_download_says_why(tmp_path, monkeypatch, script, message):
+    (tmp_path / "npm").write_text(f"#!/bin/sh\n{script}\n")
+    (tmp_path / "npm").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path))
+    monkeypatch.setattr("dsviz._npm.TIMEOUT", 1)
+    monkeypatch.setattr(reveal, "cached_package", lambda: tmp_path / "reveal.tgz")
+    with pytest.raises(DsvizError, match=message):
+        reveal.reveal_files()

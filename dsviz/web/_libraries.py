@@ -5,11 +5,10 @@ from __future__ import annotations
 import hashlib
 import json
 import shutil
-import subprocess
 import tempfile
 from pathlib import Path
 
-from dsviz.errors import DsvizError
+from dsviz._npm import npm
 
 _SOURCES = Path(__file__).with_name("libraries")
 _ENTRIES = ("codemirror.js", "markdown.js")
@@ -35,17 +34,6 @@ def bundled(cache: Path) -> Path:
         if not kept.exists():  # another build may have finished first
             (scratch / "bundles").replace(kept)
     return kept
-
-
-def npm(folder: Path, purpose: str, *arguments: str) -> None:
-    """Run npm in a folder. Raises DsvizError, which names the purpose, if that fails."""
-    program = shutil.which("npm")
-    if program is None:
-        raise DsvizError(f"The web edition needs npm to {purpose}. Install Node.js.")
-    command = [program, "--loglevel=error", *arguments]
-    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise DsvizError(f"npm could not {purpose}: {done.stderr.strip()[-300:]}")
 
 
 def _licenses(folder: Path) -> str:

@@ -7,7 +7,6 @@ import io
 import json
 import shutil
 import tarfile
-import tempfile
 import zipfile
 from collections.abc import Iterable, Mapping
 from importlib import import_module, metadata
@@ -15,8 +14,9 @@ from itertools import filterfalse
 from pathlib import Path
 
 import dsviz
+from dsviz._npm import download
 from dsviz.web._completions import completions
-from dsviz.web._libraries import LICENSES, bundled, npm
+from dsviz.web._libraries import LICENSES, bundled
 
 HERE, PACKAGE = Path(__file__).parent, Path(dsviz.__file__).parent
 ROOT = PACKAGE.parent
@@ -104,10 +104,7 @@ def _pyodide() -> Path:
     """Return the npm package, fetched the first time."""
     kept = ROOT / "build" / f"pyodide-{PYODIDE}.tgz"
     if not kept.exists():
-        kept.parent.mkdir(exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=kept.parent) as scratch:
-            npm(Path(scratch), "download Pyodide", "pack", f"pyodide@{PYODIDE}")
-            next(Path(scratch).glob("*.tgz")).replace(kept)
+        download(f"pyodide@{PYODIDE}", kept)
     return kept
 
 

@@ -10,6 +10,7 @@ import pytest
 import valkey
 from real_support import CAPSTONE, Store, client_of, connect, read_to_end, reference
 
+from dsviz._npm import npm
 from dsviz.grading._lab_data.deployment import TIME_SCALE, servers
 from dsviz.grading.lab import lab_named
 from dsviz.real import Cluster, _redis, _resp
@@ -70,7 +71,8 @@ def test_the_clients_for_node_js(cluster, tmp_path):
     folder = shutil.copytree(Path(__file__).with_name("node_clients"), tmp_path / "clients")
     if int(output("node", "-p", "parseInt(process.versions.node)")) < 20:
         pytest.skip("the clients need Node.js 20")
-    output("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund")
+    options = ("--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund")
+    npm(folder, "install the clients", "ci", *options)
     read = json.loads(output("node", "clients.js", str(cluster.redis_port)))
     assert len(read) == 9
     assert read == {name: f"from {name}" for name in read}
