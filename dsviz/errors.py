@@ -1,5 +1,7 @@
 """The one root of every error that dsviz raises on purpose."""
 
+from dsviz._prose import joined
+
 
 class DsvizError(Exception):
     """Something the caller can mend. The message names the argument and says what to do."""
@@ -7,16 +9,11 @@ class DsvizError(Exception):
 
 def listed(names: object) -> str:
     """Return names as ``a, b and c`` for an error message, sorted; ``none`` when there are none."""
-    words = sorted(str(name) for name in names)
-    if not words:
-        return "none"
-    if len(words) == 1:
-        return words[0]
-    return ", ".join(words[:-1]) + " and " + words[-1]
+    return joined(sorted(map(str, names)))
 
 
 def _abridged(names: list[str], most: int = 3) -> str:
     """Return names as ``a, b, c and 6 more``."""
     if len(names) <= most:
         return listed(names)
-    return f"{', '.join(sorted(names)[:most])} and {len(names) - most} more"
+    return joined([*sorted(names)[:most], f"{len(names) - most} more"])

@@ -19,18 +19,19 @@ ROOT = Path(__file__).resolve().parent.parent
 # What each part may import, besides its own part. The ground floor lies under everything else.
 GROUND = {
     "errors", "old_names", "texts", "trace", "laws", "views", "narration", "content", "_interrupts",
-    "_files",
+    "_files", "_prose",
 }  # fmt: skip
 MAY_IMPORT = {
     "_interrupts": set(),
     "_files": set(),
-    "errors": set(),
+    "_prose": set(),
+    "errors": {"_prose"},
     "views": set(),
     "notices": set(),
     "old_names": {"withdrawn"},
     "laws": {"errors"},
     "texts": {"errors"},
-    "trace": {"errors"},
+    "trace": {"errors", "_prose"},
     "narration": {"errors", "trace"},
     "content": {"errors", "narration", "__version__"},
     "answers": {"content", "notices", "_files"},

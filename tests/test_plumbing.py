@@ -5,7 +5,8 @@ import os
 import pytest
 
 from dsviz._files import write_atomically
-from dsviz.errors import DsvizError
+from dsviz._prose import counted, joined
+from dsviz.errors import DsvizError, listed
 from dsviz.slides import reveal
 
 
@@ -47,3 +48,15 @@ def test_a_failed_download_says_why(tmp_path, monkeypatch, script, message):
     monkeypatch.setattr(reveal, "cached_package", lambda: tmp_path / "reveal.tgz")
     with pytest.raises(DsvizError, match=message):
         reveal.reveal_files()
+
+
+def test_plurals():
+    assert [counted(n, "write") for n in (0, 1, 1200)] == ["0 writes", "1 write", "1,200 writes"]
+    assert counted(2, "entry", "entries") == "2 entries"
+
+
+def test_lists():
+    assert [joined("cba"[:n]) for n in range(4)] == ["none", "c", "c and b", "c, b and a"]
+    assert joined([], "nothing") == "nothing"
+    assert joined(["a and b", "c"], before_last=", and ") == "a and b, and c"
+    assert listed({3, 1, 2}) == "1, 2 and 3"

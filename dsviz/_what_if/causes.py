@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from dsviz._prose import joined
 from dsviz._what_if.effects import kinds_in
 from dsviz._what_if.notes import Repair
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.words import ms, sentence
-from dsviz.draw.text import joined
 from dsviz.sim.faults import FAULTS, Fault, Restart
 
 _BUDGET = 40_000  # events of all further runs, which take about half a second in a browser

@@ -5,10 +5,10 @@ from __future__ import annotations
 import math
 from collections import Counter
 
+from dsviz._prose import counted, joined
 from dsviz._what_if.effects import MESSAGES, receivers
 from dsviz._what_if.subject import HEARTBEATS, Moment, Subject
 from dsviz._what_if.words import ms, sentence
-from dsviz.draw.text import counted, joined
 from dsviz.sim.faults import (
     ClockDrift,
     ClockSkew,

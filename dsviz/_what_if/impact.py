@@ -9,11 +9,11 @@ from enum import IntEnum, StrEnum, auto
 from statistics import fmean
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz._what_if.leaders import elections
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.words import Words, is_read, ms, sentence
 from dsviz.check.causes import _invocation, _request
-from dsviz.draw.text import counted
 from dsviz.sim.faults import Restart
 from dsviz.trace import Operation, Trace
 

@@ -6,11 +6,11 @@ from bisect import bisect_right
 from collections import Counter
 from collections.abc import Iterator, Sequence
 
+from dsviz._prose import joined
 from dsviz._what_if.leaders import elections
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.subject import RECORD, Moment
 from dsviz._what_if.words import ms, sentence
-from dsviz.draw.text import joined
 from dsviz.sim.faults import Cut, Fault, Partition, Pause, Restart
 from dsviz.trace._records import records_in
 

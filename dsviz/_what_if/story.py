@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz._what_if import causes
 from dsviz._what_if.answer import Answer
 from dsviz._what_if.damage import damage, hit_by, interrupted
@@ -14,7 +15,6 @@ from dsviz._what_if.reaction import absence, reaction
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.skeleton import skeleton
 from dsviz._what_if.subject import Moment, Subject
-from dsviz.draw.text import counted
 from dsviz.sim.faults import Crash, Fault, PowerLoss, Restart
 
 _MOST_FAULTS = 3  # whose effects are followed. The skeleton has all of them.

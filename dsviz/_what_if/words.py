@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz._what_if.notes import Notes
 from dsviz.draw.labels import _filled, message_label, short
-from dsviz.draw.text import joined
 from dsviz.sim import faults
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Message, Operation, _names

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterator
 
+from dsviz._prose import joined
 from dsviz._what_if.impact import Change, Rank
 from dsviz._what_if.notes import Work
 from dsviz._what_if.run import WhatIf
 from dsviz._what_if.words import ms, sentence
-from dsviz.draw.text import joined
 from dsviz.trace import Trace
 
 _NAMED = 3  # more units than this are counted

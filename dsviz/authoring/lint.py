@@ -10,6 +10,7 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.authoring import (
     _core_path,
     _labs,
@@ -74,7 +75,7 @@ def main(slugs: list[str]) -> int:
     bad += len(others)
     print(*others, sep="\n", end="\n" if others else "")
     count = len(slugs or all_slugs())
-    print(f"{count} lesson{'s' * (count != 1)}, {len(RULES) + 1} rules, {bad or 'no'} problems")
+    print(f"{counted(count, 'lesson')}, {len(RULES) + 1} rules, {bad or 'no'} problems")
     return 1 if bad else 0
 
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Sequence
 from importlib import invalidate_caches
 from pathlib import Path
 from string import Template
@@ -17,6 +16,7 @@ from typing import Any
 import nbformat
 
 from dsviz import shipped
+from dsviz._prose import joined
 from dsviz.authoring import _system
 from dsviz.authoring.execute import execute
 from dsviz.authoring.lesson_files import ROOT
@@ -100,13 +100,8 @@ def _words(slug: str) -> dict[str, str]:
         "number": slug[:2],
         "name": name_of(slug),
         "title": title,
-        "needs": _listed(known.after if known else ()) or "nothing",
+        "needs": joined(known.after if known else (), "nothing"),
     }
-
-
-def _listed(numbers: Sequence[str]) -> str:
-    *most, last = numbers or [""]
-    return f"{', '.join(most)} and {last}" if most else last
 
 
 def _notebook(text: str, own: dict[str, Any]) -> nbformat.NotebookNode:

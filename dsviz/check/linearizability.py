@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from dsviz._prose import counted
 from dsviz.check.linearizability_search.explain import explain, with_operations
 from dsviz.check.linearizability_search.parts import began, objects
 from dsviz.check.linearizability_search.race import Budget, Race
@@ -138,8 +139,8 @@ def _fits(ops: History) -> str:
     clients = count_clients(ops)
     which = "each" if all(op.status == "ok" for op in ops) else "each one that succeeded"
     return (
-        f"A single order explains all {len(ops):,} operations from {clients} "
-        f"{'client' if clients == 1 else 'clients'}: {which} took effect between its call and its "
+        f"A single order explains all {len(ops):,} operations from "
+        f"{counted(clients, 'client')}: {which} took effect between its call and its "
         "return."
     )
 

@@ -7,6 +7,7 @@ import sys
 from collections.abc import Iterable
 from typing import TextIO
 
+from dsviz._prose import counted
 from dsviz.check.histories.reading import Reading
 from dsviz.check.histories.recorded import read_history, shown_path
 from dsviz.check.histories.second_reading import judged_as_read
@@ -56,10 +57,6 @@ def _judge(path: str | os.PathLike[str], budget: Budget, reading: Reading) -> st
         return f"undecided ({budget})"
     note = note and f"; {note}"
     if found.status == "ok":
-        operations = _many(len(history), "operation")
-        return f"linearizable ({operations}, {_many(count_clients(history), 'client')}){note}"
+        operations = counted(len(history), "operation")
+        return f"linearizable ({operations}, {counted(count_clients(history), 'client')}){note}"
     return f"not linearizable: {found.sentence}{note}"
-
-
-def _many(count: int, what: str) -> str:
-    return f"{count:,} {what}" if count == 1 else f"{count:,} {what}s"

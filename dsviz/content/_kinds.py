@@ -83,9 +83,3 @@ class Kind:
 def those(options: Iterable[str], holds: Callable[[str], object]) -> frozenset[str]:
     """Return the options for which something holds, as an answer."""
     return frozenset(filter(holds, options))
-
-
-def joined(items: Iterable[object], empty: str = "none") -> str:
-    """Return ``a, b and c``."""
-    *first, last = [*map(str, items)] or [empty]
-    return f"{', '.join(first)} and {last}" if first else last

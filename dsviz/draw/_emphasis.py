@@ -9,10 +9,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple
 
+from dsviz._prose import joined
 from dsviz.draw.columns import columns_of, places_of
 from dsviz.draw.data import Section, _bad, sections_at
 from dsviz.draw.flights import tidy
-from dsviz.draw.text import joined
 from dsviz.trace import Trace, _names
 
 Violation = dict[str, Any]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.draw import glyphs
 from dsviz.draw._emphasis import emphasis_at, marked_sections, since, violations_of
 from dsviz.draw._icons import icon_of
@@ -94,12 +95,13 @@ def film_strip(
     data_high = max(map(height_of, held)) + (6 if trace.views else 0)
     high = sum(heads) + len(rows) * (stage_high + data_high + GAP)
     said = caption(trace, verdicts)
+    snapshots = counted(len(times), "snapshot")
     sheet = Sheet(
         width,
         AXIS + high + LEGEND,
         theme=theme,
         title=titled(trace),
-        subtitle=f"seed {trace.seed} · {_moments(len(times))} of a {trace.duration:,g} ms run",
+        subtitle=f"seed {trace.seed} · {snapshots} of a {trace.duration:,g} ms run",
         caption=said,
     )
     _axis(sheet, trace, data, times, map(since, violations))
@@ -121,11 +123,7 @@ def film_strip(
         " ".join([clauses(f.caption), *map(described, sections)])
         for f, sections in zip(frames, held, strict=True)
     )
-    return sheet.finish(said, f"{_moments(len(times))} of the run {quoted(trace.name)}. {told}")
-
-
-def _moments(count: int) -> str:
-    return f"{count} snapshot" + ("" if count == 1 else "s")
+    return sheet.finish(said, f"{snapshots} of the run {quoted(trace.name)}. {told}")
 
 
 def film_strip_png(

@@ -6,13 +6,13 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.draw import glyphs
 from dsviz.draw.chart_types.history import told
 from dsviz.draw.columns import FATES
 from dsviz.draw.figure import Sheet
 from dsviz.draw.measure import Box, Point, fit, overlap, pill_box, text_width
 from dsviz.draw.plot import number
-from dsviz.draw.text import joined
 from dsviz.draw.timescale import TimeScale
 from dsviz.trace import Event, Trace
 from dsviz.trace._history import Operation

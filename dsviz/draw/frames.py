@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.draw._emphasis import since, violations_of
 from dsviz.draw.columns import (
     FATES,
@@ -33,7 +34,6 @@ from dsviz.draw.outcome import (
     outcome,
 )
 from dsviz.draw.standing import STANDINGS, status_at
-from dsviz.draw.text import joined
 from dsviz.trace import Trace
 
 __all__ = [

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from dsviz._prose import counted, joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.chart_types.history import operation_ids
 from dsviz.draw.columns import columns_of
@@ -31,7 +32,7 @@ from dsviz.draw.diagram import (
 )
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.plot import number
-from dsviz.draw.text import caption, counted, joined, titled
+from dsviz.draw.text import caption, titled
 from dsviz.draw.timescale import TimeScale, time_scale
 from dsviz.errors import DsvizError, listed
 from dsviz.trace import Event, Trace

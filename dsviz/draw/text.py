@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
+from dsviz._prose import counted, joined
 from dsviz.trace import Trace
 
 NAMED = 3  # faults that are told one by one; more are counted
@@ -25,17 +26,6 @@ def caption(trace: Trace, verdicts: Any = ()) -> str:
 def titled(trace: Trace) -> str:
     """Return the name of a run as a title."""
     return trace.name[:1].upper() + trace.name[1:]
-
-
-def counted(number: int, one: str, many: str = "") -> str:
-    """Return ``1 write`` or ``3 writes``."""
-    return f"{number:,} {one if number == 1 else many or one + 's'}"
-
-
-def joined(words: Iterable[str]) -> str:
-    """Return ``a``, ``a and b`` or ``a, b and c``, in the order given."""
-    words = list(words)
-    return words[0] if len(words) == 1 else ", ".join(words[:-1]) + " and " + words[-1]
 
 
 def quoted(name: object) -> str:

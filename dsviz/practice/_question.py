@@ -7,7 +7,8 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from dsviz.content._kinds import Answer, joined
+from dsviz._prose import joined
+from dsviz.content._kinds import Answer
 from dsviz.errors import DsvizError
 
 Form = Literal["number", "one", "several"]

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from html import escape
 from pathlib import Path
 
+from dsviz._prose import counted
 from dsviz.content._installation import notebooks_of
 from dsviz.errors import DsvizError
 from dsviz.slides.export import ASSETS, to_reveal
@@ -34,7 +35,7 @@ def build(folder: Path, names: Sequence[str]) -> str:
             slides += count
     except OSError as error:
         raise DsvizError(f"Cannot write the slides to {folder}: {error}") from error
-    decks = "1 deck" if len(chosen) == 1 else f"{len(chosen)} decks"
+    decks = counted(len(chosen), "deck")
     return (
         f"Built {decks} with {slides:,} slides in {time.monotonic() - started:.0f} s. "
         f"Open {folder / 'index.html'} in a browser."

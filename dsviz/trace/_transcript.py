@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple, Protocol
 
+from dsviz._prose import counted
+
 
 class Event(NamedTuple):
     """One row of a trace, with names. See the table at the top of `dsviz.trace`."""
@@ -98,10 +100,6 @@ def _ended(event: Event) -> str:
     return f"{event.node} completes operation {data['op']}{got}"
 
 
-def _writes(count: int) -> str:
-    return "1 write" if count == 1 else f"{count} writes"
-
-
 def _crashed(event: Event) -> str:
     if not event.data:
         return f"{event.node} stops"
@@ -123,8 +121,8 @@ _SENTENCES = {
     "fail": _ended,
     "info": _ended,
     "write": lambda e: f"{e.node} writes {e.data} (not durable yet)",
-    "synced": lambda e: f"{e.node} syncs {_writes(e.data)} to disk",
-    "undone": lambda e: f"{e.node} loses {_writes(e.data)} that had not been synced",
+    "synced": lambda e: f"{e.node} syncs {counted(e.data, 'write')} to disk",
+    "undone": lambda e: f"{e.node} loses {counted(e.data, 'write')} that had not been synced",
     "fault": lambda e: f"FAULT {e.data}",
     "heal": lambda e: f"END OF FAULT {e.data}",
     "crash": _crashed,

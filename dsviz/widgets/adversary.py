@@ -15,6 +15,7 @@ from html import escape
 from typing import Any
 
 from dsviz import old_names
+from dsviz._prose import counted as with_noun
 from dsviz._what_if.run import WhatIf
 from dsviz.answers import answer, keep
 from dsviz.concepts import name_of, part
@@ -315,7 +316,7 @@ class Adversary(Player):
 
 
 def _faults(count: int) -> str:
-    return f"{count} fault" + ("" if count == 1 else "s")
+    return with_noun(count, "fault")
 
 
 def adversary(lesson: str, link: str | None = None) -> Adversary:

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.check.why import why
 from dsviz.draw.labels import short
-from dsviz.draw.text import counted
 from dsviz.trace import Trace, _names
 from dsviz.trace._history import Operation, request_text
 from dsviz.trace._transcript import milliseconds

@@ -8,8 +8,9 @@ from pathlib import Path
 import pytest
 import quorum_runs
 
+from dsviz._prose import counted, joined
 from dsviz.check.verdict import Verdict
-from dsviz.draw.text import caption, clauses, counted, joined
+from dsviz.draw.text import caption, clauses
 from dsviz.sim.faults import Crash, Cut, Pause
 from dsviz.trace import Trace
 

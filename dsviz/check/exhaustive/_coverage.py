@@ -7,8 +7,8 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.check._evidence import NOTHING, Checks, Operations
-from dsviz.check.random_search.found import count_of
 from dsviz.errors import listed
 from dsviz.trace import Event, Trace
 
@@ -45,7 +45,7 @@ class Coverage:
             return " ".join([f"{NOTHING}, because {reason}", *self.omissions])
         sentences = [*self._doubts(), result, self.checks.checked()]
         if self.undecided_states:
-            states = count_of(self.undecided_states, "state")
+            states = counted(self.undecided_states, "state")
             sentences.append(f"An invariant was undecided in {states}.")
         if self.operations.succeeded:
             kinds = listed(self.operations.succeeded)

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from dsviz._prose import counted
 from dsviz.check._evidence import NOTHING, Checks, Finding, Operations
-from dsviz.check.random_search.found import count_of, runs_of
+from dsviz.check.random_search.found import runs_of
 from dsviz.trace import Trace, _exception_note, _exceptions
 
 _MESSAGES = ("deliver", "drop", "flight")
@@ -118,7 +119,7 @@ class Runs:
 
     def _work(self) -> str:
         if not self.operations.kinds:
-            return f"The nodes sent {count_of(self.messages, 'message')}."
+            return f"The nodes sent {counted(self.messages, 'message')}."
         sentences = [self.operations.summary(), self.operations.unread(self.checks)]
         if self.unfinished:
             sentences.append(f"In {runs_of(self.unfinished)}, some were unfinished at the end.")

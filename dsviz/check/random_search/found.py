@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.check.random_search.reduce import operations_of
 from dsviz.check.verdict import Verdict
 from dsviz.trace import _names
@@ -59,7 +60,7 @@ class Found:
         verdict, faults = self.verdict, self.faults
         cast = self.scenario._cast
         said = _names.in_prose(cast, verdict.sentence)
-        needs = f"{count_of(len(faults), 'fault')}:" if faults else "no faults."
+        needs = f"{counted(len(faults), 'fault')}:" if faults else "no faults."
         lines = [
             f"The check “{verdict.title}” failed after {runs_of(self.runs)}. {said}",
             f"The simplified scenario reproduces the failure with seed {self.seed} and {needs}",
@@ -111,9 +112,4 @@ class NotFound:
 
 def runs_of(count: int) -> str:
     """Return ``1 run`` or ``2,000 runs``."""
-    return count_of(count, "run")
-
-
-def count_of(count: int, what: str) -> str:
-    """Return a number of things in words."""
-    return f"{count:,} {what}" + ("" if count == 1 else "s")
+    return counted(count, "run")

@@ -8,10 +8,11 @@ from itertools import accumulate
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.caching import checks, demos, system
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Steps, Table, joined
+from dsviz.content._kinds import Answer, Kind, Steps, Table
 from dsviz.sim.faults import Delay
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op

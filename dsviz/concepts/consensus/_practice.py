@@ -7,10 +7,11 @@ from dataclasses import replace
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.election import one_leader
 from dsviz.check.linearizability import linearizable
 from dsviz.concepts.consensus import demos, system
-from dsviz.content._kinds import Answer, Kind, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Table, those
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.scenario import Scenario

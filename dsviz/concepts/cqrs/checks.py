@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections import Counter
 
+from dsviz._prose import joined
 from dsviz.check._outages import still_down
 from dsviz.check.verdict import Verdict
-from dsviz.content._kinds import joined
 from dsviz.sim.faults import DiskStall, Pause
 from dsviz.trace import Event, Trace
 from dsviz.trace._history import Operation

@@ -8,10 +8,11 @@ from functools import partial
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.database_sharding import cluster, demos, system
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Steps, Table, those
 from dsviz.sim.faults import Crash, Cut, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.trace import Trace
 
@@ -133,7 +134,7 @@ def _events_kept(trace: Trace) -> Verdict:
     }
     if lost := max(erased.values(), default=0):
         at = min(time for time, count in erased.items() if count == lost)
-        events = "1 event" if lost == 1 else f"{lost} events"
+        events = counted(lost, "event")
         text = f"The event store lost {events} that it had acknowledged."
         return Verdict(name, "violated", text, at, tag="events lost")
     return Verdict(name, "ok", "No acknowledged event was lost.")

@@ -6,13 +6,14 @@ from collections.abc import Callable, Sequence
 from random import Random
 from typing import Any, NamedTuple
 
+from dsviz._prose import joined
 from dsviz.check.sessions import read_your_writes
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.eventual_consistency import system
 from dsviz.concepts.eventual_consistency.checks import _erased, _lost_in, _why_unjudged
 from dsviz.concepts.eventual_consistency.cluster import SITES, SessionClient
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Steps, Table, those
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario

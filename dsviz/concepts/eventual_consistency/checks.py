@@ -10,12 +10,12 @@ from functools import cache, partial
 from textwrap import fill
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.causes import _invocation, _request
 from dsviz.check.linearizability import linearizable
 from dsviz.check.models import register
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.eventual_consistency.cluster import SITES
-from dsviz.content._kinds import joined
 from dsviz.errors import DsvizError
 from dsviz.trace import Event, Trace
 from dsviz.trace._history import History, Operation

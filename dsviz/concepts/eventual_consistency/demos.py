@@ -9,6 +9,7 @@ from functools import partial
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check._outages import still_down
 from dsviz.check.convergence import Converged
 from dsviz.check.sessions import read_your_writes, writes_follow_reads
@@ -27,7 +28,6 @@ from dsviz.concepts.eventual_consistency.cluster import SITES
 from dsviz.concepts.eventual_consistency.cluster import Peer as Peer
 from dsviz.concepts.eventual_consistency.cluster import SessionClient as SessionClient
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import joined
 from dsviz.sim._settling import FinalRead
 from dsviz.sim.faults import ClockSkew, Partition
 from dsviz.sim.network import Network

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from dsviz.content._kinds import joined
+from dsviz._prose import joined
 from dsviz.views import Entry, Log, Table
 
 

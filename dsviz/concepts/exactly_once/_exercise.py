@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import replace
 
+from dsviz._prose import counted
 from dsviz.check._goals import extra_test, run, safe_runs
-from dsviz.check.random_search.found import count_of
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.exactly_once import cluster, demos, system
 from dsviz.trace import Message, Trace
@@ -44,6 +44,6 @@ def _one_email_per_click(trace: Trace) -> Verdict:
     sent = Counter(trace.shown("mail", "sent")[-1][1])
     for person, clicks in Counter(_CLICKS).items():
         if sent[person] != clicks:
-            sentence = f"{person} gets {count_of(sent[person], 'email')} instead of {clicks}."
+            sentence = f"{person} gets {counted(sent[person], 'email')} instead of {clicks}."
             return Verdict("one email per click", "violated", sentence)
     return Verdict("one email per click", "ok", "Each click caused one email.")

@@ -8,10 +8,11 @@ from itertools import pairwise
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.exactly_once import cluster, demos, system
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Table, those
 from dsviz.sim.faults import Crash, Pause, fault_from_dict
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from dsviz._prose import counted
 from dsviz.check._goals import extra_test, require, run
-from dsviz.check.random_search.found import count_of
 from dsviz.concepts.failover import demos, system
 from dsviz.sim.faults import Crash, Delay, Partition, Restart
 from dsviz.sim.node import Node
@@ -46,6 +46,6 @@ def goal(monitor: Node) -> str:
                 scenario = scenario.branch(Delay(3, slower, "monitor"))
             with extra_test(what_happens):
                 count = demos.failovers(run(scenario))
-                reason = f"That causes {count_of(count, 'failover')} instead of {expected}."
+                reason = f"That causes {counted(count, 'failover')} instead of {expected}."
                 require(count == expected, reason)
     return "A monitor that is cut off changes nothing, and a crashed leader is still replaced."

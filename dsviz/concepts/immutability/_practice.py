@@ -6,10 +6,11 @@ from collections.abc import Iterable, Mapping, Sequence
 from random import Random
 from typing import Any, NamedTuple
 
+from dsviz._prose import joined
 from dsviz.concepts.immutability import checks, system
 from dsviz.concepts.immutability.cluster import CHAIR, MarkedReader, Writer
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Steps, Table, those
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.scenario import Scenario

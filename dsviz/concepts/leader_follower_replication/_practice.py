@@ -6,11 +6,12 @@ from collections.abc import Mapping, Sequence
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check._outages import still_down, unhealed
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.leader_follower_replication import demos, system
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Steps, Table, those
 from dsviz.sim._settling import FinalRead
 from dsviz.sim.faults import Crash
 from dsviz.sim.network import Network

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
+from dsviz._prose import joined
 from dsviz.check._outages import still_down, unhealed
 from dsviz.check.liveness import last_fault
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict, labeled
-from dsviz.content._kinds import joined
 from dsviz.sim.faults import Crash, Delay, Pause, PowerLoss, Reorder, Slow
 from dsviz.trace import Operation, Trace
 

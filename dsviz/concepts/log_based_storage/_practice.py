@@ -7,10 +7,11 @@ from itertools import combinations
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.concepts.log_based_storage import system
 from dsviz.concepts.log_based_storage.cluster import TOMBSTONE, Record, SSTable, changes, stored
 from dsviz.concepts.log_based_storage.demos import _named
-from dsviz.content._kinds import Answer, Kind, Table, joined
+from dsviz.content._kinds import Answer, Kind, Table
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario
 

@@ -8,8 +8,9 @@ from math import ceil
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.concepts.offset_management import cluster, demos, system
-from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Steps, Table, those
 from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node

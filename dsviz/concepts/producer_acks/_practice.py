@@ -7,10 +7,11 @@ from dataclasses import replace
 from random import Random
 from typing import Any, NamedTuple
 
+from dsviz._prose import joined
 from dsviz.concepts.producer_acks import checks, demos, system
 from dsviz.concepts.producer_acks.cluster import BROKERS
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Steps, Table, those
 from dsviz.sim.faults import Crash, Cut, Fault
 from dsviz.sim.node import Op
 from dsviz.sim.scenario import Scenario

@@ -7,9 +7,10 @@ from itertools import accumulate
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_batching import cluster, demos, system
-from dsviz.content._kinds import Answer, Kind, Table, joined
+from dsviz.content._kinds import Answer, Kind, Table
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario

@@ -8,11 +8,12 @@ from random import Random
 from statistics import multimode
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.invariants import fresh_reads
 from dsviz.check.linearizability import linearizable
 from dsviz.concepts.quorum import system
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Table, those
 from dsviz.sim.faults import Crash, Cut
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op

@@ -8,11 +8,12 @@ from itertools import accumulate
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.rate_limiting import demos, system
 from dsviz.concepts.rate_limiting.checks import BURST, RATE
 from dsviz.concepts.rate_limiting.cluster import WIRE_MS, WORK_MS, Caller
-from dsviz.content._kinds import Answer, Kind, Table, joined
+from dsviz.content._kinds import Answer, Kind, Table
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario

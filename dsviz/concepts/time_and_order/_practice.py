@@ -8,11 +8,12 @@ from math import inf
 from random import Random
 from typing import Any, NamedTuple
 
+from dsviz._prose import joined
 from dsviz.concepts.eventual_consistency.system import combine, covers
 from dsviz.concepts.time_and_order import checks, demos, system
 from dsviz.concepts.time_and_order.cluster import Callee, Caller
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Listing, Steps, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Listing, Steps, Table, those
 from dsviz.sim.faults import ClockSkew
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op

@@ -7,10 +7,11 @@ from dataclasses import replace
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.concepts.topic_partitioning import checks, demos, system
 from dsviz.concepts.topic_partitioning.cluster import Controller
 from dsviz.concepts.topic_partitioning.partitioners import murmur2
-from dsviz.content._kinds import Answer, Kind, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Table, those
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario

@@ -6,12 +6,13 @@ from collections.abc import Generator, Mapping, Sequence
 from random import Random
 from typing import Any
 
+from dsviz._prose import joined
 from dsviz.check.serializability import dependencies, transactions
 from dsviz.concepts.transactions import demos, system
 from dsviz.concepts.transactions.checks import is_serializable
 from dsviz.concepts.transactions.cluster import Session, read, write
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import Answer, Kind, Steps, Table, joined, those
+from dsviz.content._kinds import Answer, Kind, Steps, Table, those
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node, Op
 from dsviz.sim.scenario import Scenario

@@ -5,10 +5,10 @@ The notebook adds the sink's protocol.
 
 from __future__ import annotations
 
+from dsviz._prose import joined
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.event_sourcing.checks import SENT
 from dsviz.content._cast import Cast
-from dsviz.content._kinds import joined
 from dsviz.content._wording import Narration
 from dsviz.dives.stream_processor.pipeline import Coordinator, _Task
 from dsviz.sim.faults import Crash, Restart

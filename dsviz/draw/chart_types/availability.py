@@ -5,12 +5,13 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 
+from dsviz._prose import counted
 from dsviz.draw.captioned import captioned
 from dsviz.draw.columns import columns_of
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import Box, fit, text_width
 from dsviz.draw.plot import Scale, percent, ticks, x_axis
-from dsviz.draw.text import counted, titled
+from dsviz.draw.text import titled
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation

@@ -6,11 +6,12 @@ import math
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any
 
+from dsviz._prose import counted, joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import Point, apart, text_width
 from dsviz.draw.plot import Plot, Scale, needed, number, percent
-from dsviz.draw.text import counted, joined, quoted
+from dsviz.draw.text import quoted
 from dsviz.errors import DsvizError
 
 WIDTH = 680.0

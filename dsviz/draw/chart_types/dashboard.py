@@ -6,6 +6,7 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from dsviz._prose import counted, joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.chart_types.availability import _fault_bar, _outcome_key, _stacks, _tracks
 from dsviz.draw.chart_types.curves import CURVES
@@ -14,7 +15,7 @@ from dsviz.draw.columns import columns_of
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import Point
 from dsviz.draw.plot import Plot, Scale, ticks, x_axis
-from dsviz.draw.text import counted, joined, quoted
+from dsviz.draw.text import quoted
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation

@@ -8,11 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from dsviz._prose import counted, joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import Box
 from dsviz.draw.plot import Scale, room_for, side_labels, ticks, x_axis
-from dsviz.draw.text import counted, joined, titled
+from dsviz.draw.text import titled
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from dsviz._interrupts import deferred_interrupt
+from dsviz._prose import joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.plot import needed, number, room_for, share
-from dsviz.draw.text import joined
 from dsviz.errors import DsvizError
 
 with deferred_interrupt():

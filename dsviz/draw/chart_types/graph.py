@@ -6,13 +6,14 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import pairwise
 
 from dsviz._interrupts import deferred_interrupt
+from dsviz._prose import joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.glyphs import arrow_head
 from dsviz.draw.layers import Edge, Stop, layered
 from dsviz.draw.measure import Box, Point, fit, overlap, text_width
 from dsviz.draw.plot import needed
-from dsviz.draw.text import joined, quoted
+from dsviz.draw.text import quoted
 from dsviz.errors import DsvizError, listed
 
 with deferred_interrupt():

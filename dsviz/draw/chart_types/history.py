@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+from dsviz._prose import counted, joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.labels import short
 from dsviz.draw.measure import Box, overlap, text_width
 from dsviz.draw.plot import Scale, room_for, side_labels, ticks, x_axis
-from dsviz.draw.text import counted, joined, outcomes, titled
+from dsviz.draw.text import outcomes, titled
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 from dsviz.trace._history import History, Operation

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 
+from dsviz._prose import counted, joined
 from dsviz.draw import glyphs
 from dsviz.draw.captioned import captioned
 from dsviz.draw.columns import columns_of
@@ -11,7 +12,7 @@ from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.labels import short
 from dsviz.draw.measure import Box, fit, text_width
 from dsviz.draw.plot import Scale, room_for, side_labels, ticks, x_axis
-from dsviz.draw.text import counted, joined, titled
+from dsviz.draw.text import titled
 from dsviz.errors import DsvizError, listed
 from dsviz.trace import Trace
 

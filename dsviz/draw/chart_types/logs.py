@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from dsviz._prose import counted, joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import fit
 from dsviz.draw.plot import room_for, side_labels
-from dsviz.draw.text import counted, joined
 from dsviz.errors import DsvizError
 
 WIDTH = 760.0
@@ -90,9 +90,11 @@ def _caption(
         f"{counted(length, 'entry', 'entries')} on {joined(nodes)}"
         for length, nodes in _alike({node: len(log) for node, log in entries.items()}).items()
     ]
-    said = f"The log has {_series(lengths)}."
+    said = f"The log has {joined(lengths, before_last=', and ')}."  # each part may have an "and"
     if done := _alike({node: committed[node] for node in entries if node in committed}):
-        counts = _series([f"{count} on {joined(nodes)}" for count, nodes in done.items()])
+        counts = joined(
+            (f"{n} on {joined(nodes)}" for n, nodes in done.items()), before_last=", and "
+        )
         said += f" The number of committed entries is {counts}."
     if not differ:
         return f"{said} No entries conflict." if len(entries) > 1 else said
@@ -100,11 +102,6 @@ def _caption(
     if len(differ) == 1:
         return f"{said} The logs conflict at index {first}."
     return f"{said} The logs conflict at {len(differ):,} indexes, starting at index {first}."
-
-
-def _series(parts: Sequence[str]) -> str:
-    """Join parts that may contain "and" themselves."""
-    return ", ".join([*parts[:-1], f"and {parts[-1]}"]) if len(parts) > 1 else parts[0]
 
 
 def _alike(numbers: Mapping[str, int]) -> dict[int, list[str]]:

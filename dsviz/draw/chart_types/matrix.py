@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from dsviz._prose import counted, joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.plot import needed, room_for, side_labels
-from dsviz.draw.text import counted, joined
 from dsviz.errors import DsvizError
 
 WIDTH = 680.0

@@ -5,10 +5,10 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 
+from dsviz._prose import counted
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.plot import room_for, side_labels
-from dsviz.draw.text import counted
 from dsviz.errors import DsvizError
 
 WIDTH = 760.0

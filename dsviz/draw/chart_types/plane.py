@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
+from dsviz._prose import joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.chart_types.curves import CURVES, MARKS, _padded
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.glyphs import node_path
 from dsviz.draw.measure import Point, text_width
 from dsviz.draw.plot import Plot, Scale, needed, number
-from dsviz.draw.text import joined, quoted
+from dsviz.draw.text import quoted
 
 WIDTH, HIGH = 700.0, 270.0
 SIZE = 11.5

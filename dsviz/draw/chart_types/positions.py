@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from dsviz._prose import joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.chart_types.curves import CURVES
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import apart, fit, text_width
 from dsviz.draw.plot import Scale, needed, number, room_for, side_labels
-from dsviz.draw.text import joined, quoted
+from dsviz.draw.text import quoted
 
 WIDTH, ROW, SIZE = 760.0, 56.0, 10.5
 

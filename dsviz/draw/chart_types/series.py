@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 
+from dsviz._prose import joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.chart_types.curves import CURVES, DASHES, no_nearer
 from dsviz.draw.chart_types.moments import draw_moments
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import Point, text_width
 from dsviz.draw.plot import Plot, Scale, needed, number
-from dsviz.draw.text import joined, quoted
+from dsviz.draw.text import quoted
 
 WIDTH = 760.0
 HIGH = 200.0

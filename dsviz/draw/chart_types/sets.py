@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from dsviz._prose import joined
 from dsviz.draw import glyphs
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import fit, text_width
-from dsviz.draw.text import joined, quoted
+from dsviz.draw.text import quoted
 from dsviz.errors import DsvizError, listed
 
 STEP, R = 86.0, 24.0  # px between two nodes, and a node's radius

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from dsviz._prose import counted, joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.chart_types.moments import draw_moments
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import fit, text_width
 from dsviz.draw.plot import Scale, room_for, side_labels, ticks, x_axis
-from dsviz.draw.text import counted, joined, quoted
+from dsviz.draw.text import quoted
 from dsviz.errors import DsvizError
 
 WIDTH = 760.0

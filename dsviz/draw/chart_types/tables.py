@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 
+from dsviz._prose import joined
 from dsviz.draw.captioned import captioned
 from dsviz.draw.figure import Picture, Sheet
 from dsviz.draw.measure import text_width
 from dsviz.draw.plot import Scale, needed, number, room_for, share, side_labels
-from dsviz.draw.text import joined, quoted
+from dsviz.draw.text import quoted
 from dsviz.draw.theme import contrast
 
 WIDTH = 680.0

@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from dsviz._prose import counted
 from dsviz.engines.answers import Answer
 from dsviz.engines.etcd.members import EtcdMember, EtcdMembers
 from dsviz.errors import DsvizError
@@ -44,7 +45,7 @@ class EtcdWal:
         value["bytes"] = sum(_used(file) for file in segments)
         value |= syncs(one) if one.process.state == "running" else {}
         where = "a folder of its own" if one.wal_apart else "the folder of its data"
-        count = f"{len(segments)} segment" + "s" * (len(segments) != 1)
+        count = counted(len(segments), "segment")
         return Answer(f"{words}: {count} in {where}", "ok", value)
 
     def _damage(self, member: str, how: str) -> Answer:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.engines.answers import Answer
 from dsviz.engines.face import checked_wait, stored_value, whole
 from dsviz.engines.kafka.group_verbs import KafkaGroupVerbs, named
@@ -213,12 +214,12 @@ class KafkaVerbs(KafkaGroupVerbs):
     def words(cls, verb: str, args: dict[str, Any]) -> str:
         """Return a call in words, as its answer begins."""
         if verb == "create":
-            return f"create {args['topic']} with {_count(args['partitions'], 'topic partition')}"
+            return f"create {args['topic']} with {counted(args['partitions'], 'topic partition')}"
         if verb in ("describe", "elect", "audit", "read"):
             return f"{verb} {args['topic']}"
         if verb in ("produce", "txn_send"):
             what = [v if k is None else f"{k}: {v}" for k, v in args["records"]]
-            shown = ", ".join(what) if len(what) <= 3 else _count(len(what), "record")
+            shown = ", ".join(what) if len(what) <= 3 else counted(len(what), "record")
             who = f" by {args['producer']}" if verb == "txn_send" else ""
             return f"produce {shown} to {args['topic']}{who}"
         if verb == "load":
@@ -256,7 +257,3 @@ def _sending(acks: str | int, idempotent: bool) -> dict[str, Any]:
     if idempotent and told != "all":
         raise DsvizError(f"an idempotent producer needs acks='all', not {acks!r}")
     return {"acks": told, "idempotent": bool(idempotent)}
-
-
-def _count(number: int, what: str) -> str:
-    return f"{number} {what}" + ("" if number == 1 else "s")

@@ -10,6 +10,7 @@ from typing import Any
 
 import ipywidgets as widgets
 
+from dsviz._prose import counted
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
 from dsviz.sim.scenario import Scenario
@@ -57,12 +58,13 @@ class Cell:
     @property
     def said(self) -> str:
         """What its runs did, and which of them is opened."""
+        runs = counted(self.runs, "run")
         told = f" ({self.undecided} undecided)" if self.undecided else ""
         if not self.broken:
-            return f"no violation in {_runs(self.runs)}{told}. The player shows the first run."
+            return f"no violation in {runs}{told}. The player shows the first run."
         at = "" if self.verdict.at is None else f" at {self.verdict.at:,.0f} ms"
         first = f"The player shows seed {self.seed}, which fails{at}."
-        return f"violated in {len(self.broken)} of {_runs(self.runs)}{told}. {first}"
+        return f"violated in {len(self.broken)} of {runs}{told}. {first}"
 
 
 @dataclass(frozen=True)
@@ -168,10 +170,6 @@ class Grid(Kit):
             f"<p><b>Phase diagram</b></p>\n<p>{escape(self.promise)}:</p>"
             f"<table>{''.join(reversed(rows))}<tr>{corner}{below}</tr></table>"
         )
-
-
-def _runs(count: int) -> str:
-    return f"{count} run{'s' * (count != 1)}"
 
 
 def _strong(cell: Cell) -> str:

@@ -12,6 +12,7 @@ from datetime import date
 from random import Random
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.answers import keep, kept
 from dsviz.answers._schedule import RESTS, next_box, priority, saved_box
 from dsviz.content import LEVELS, Card, content, lessons
@@ -254,7 +255,7 @@ class Practice(Kit):
 
     def _about(self) -> str:
         count, minutes = len(self.cards), self.state()["minutes"]
-        return f"{count} card{'s' * (count != 1)}, about {minutes} minutes, {self.source}"
+        return f"{counted(count, 'card')}, about {minutes} minutes, {self.source}"
 
     def __repr__(self) -> str:
         asked = [f"{one.name} ({one.card.level}) {one.card.ask}" for one in self.cards]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from dsviz._prose import counted
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.consumer_groups.lab._history import Book, acts, broken, count, ours
 from dsviz.trace import Trace
@@ -53,11 +54,7 @@ def _wrong(op: Operation) -> str | None:
     least, more = divmod(len(partitions), len(members))
     sizes = sorted((len(mine) for mine in before.values()), reverse=True)
     needed = sum(max(0, size - least - (place < more)) for place, size in enumerate(sizes))
-    return f"moves {_partitions(moved)}, and {needed} would do" if moved > needed else None
-
-
-def _partitions(number: int) -> str:
-    return "1 partition" if number == 1 else f"{number} partitions"
+    return f"moves {counted(moved, 'partition')}, and {needed} would do" if moved > needed else None
 
 
 def _listed(words: Any) -> str:
@@ -104,8 +101,8 @@ def judge_shares(trace: Trace, sticky: bool) -> Verdict:
         moved = _moved(book, generations[place - 1], g) if place and sticky else None
         if moved is not None and moved[0] > moved[1]:
             sentence = (
-                f"{_change(book, generations[place - 1], g)} moved {_partitions(moved[0])} at "
-                f"{at:,.0f} ms, and {moved[1]} would do"
+                f"{_change(book, generations[place - 1], g)} moved "
+                f"{counted(moved[0], 'partition')} at {at:,.0f} ms, and {moved[1]} would do"
             )
             return broken(name, sentence, at)
     return Verdict(name, "ok", "Loads were balanced, and few partitions moved.")

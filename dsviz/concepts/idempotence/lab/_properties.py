@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import replace
 
+from dsviz._prose import counted
 from dsviz.check.liveness import Liveness
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.idempotence.lab import _invariants as invariants
@@ -15,10 +16,6 @@ from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number} {noun}" if number == 1 else f"{number} {noun}s".replace("entrys", "entries")
 
 
 @needs_the_whole_run
@@ -35,15 +32,15 @@ def each_is_paid_once(trace: Trace) -> Verdict:
     for amount, ops in asked.items() if len(found) == 2 else ():
         told = Counter(op.status for op in ops)
         most = len(ops) - told["fail"]
-        for where, noun in (("charges", "charge"), ("ledger", "ledger entry")):
+        for where, *noun in (("charges", "charge"), ("ledger", "ledger entry", "ledger entries")):
             times = found[where][amount]
             if not told["ok"] <= times <= most:
-                said = f"{_count(len(ops), 'purchase')} for {amount} dollars ({told['ok']} ok, "
-                said += f"{told['fail']} failed) led to {_count(times, noun)}"
+                said = f"{counted(len(ops), 'purchase')} for {amount} dollars ({told['ok']} ok, "
+                said += f"{told['fail']} failed) led to {counted(times, *noun)}"
                 return broken(name, trace, said, *ops, label=label)
         if found["charges"][amount] != found["ledger"][amount]:
-            said = f"the amount {amount} has {_count(found['charges'][amount], 'charge')}, but "
-            said += _count(found["ledger"][amount], "ledger entry")
+            said = f"the amount {amount} has {counted(found['charges'][amount], 'charge')}, but "
+            said += counted(found["ledger"][amount], "ledger entry", "ledger entries")
             return broken(name, trace, said, *ops, label=label)
     return Verdict(name, "ok", "Every purchase has one charge and one ledger entry.")
 
