@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from dsviz.check.linearizability import Budget
+from dsviz.commands.cli import main
 from dsviz.commands.judge import judge_files
 from dsviz.history import History, Operation
 
@@ -112,11 +113,11 @@ def test_names_and_values_that_do_not_print_stay_on_one_line(tmp_path: Path):
     assert len(out[0]) < 600
 
 
-def test_a_terminal_that_does_not_know_the_characters(tmp_path: Path):
+def test_a_terminal_that_does_not_know_the_characters(tmp_path: Path, monkeypatch):
     stale = saved(tmp_path / "stale.jsonl", STALE)
     raw = io.BytesIO()
-    out = io.TextIOWrapper(raw, encoding="ascii")
-    assert judge_files([stale], out, out) == 0
+    monkeypatch.setattr("sys.stdout", io.TextIOWrapper(raw, encoding="ascii"))
+    assert main(["judge", str(stale)]) == 0
     assert b"A read x \\u2192 2" in raw.getvalue()
 
 
