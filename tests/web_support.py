@@ -27,9 +27,13 @@ class QuietServer(SimpleHTTPRequestHandler):
         """Say nothing of each file that is served."""
 
 
-def build_site(folder, *arguments):
+def need_npm():
     if not shutil.which("npm"):
         pytest.skip("npm is not installed, so Pyodide can't be fetched: no web edition")
+
+
+def build_site(folder, *arguments):
+    need_npm()
     command = [sys.executable, "-m", "dsviz.web", str(folder), *arguments]
     subprocess.run(command, cwd=ROOT, check=True, timeout=280)
 

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from types import SimpleNamespace
 
 import pytest
-from web_support import ROOT, QuietServer, served
+from web_support import ROOT, QuietServer, need_npm, served
 
 from benchmarks.lab_page import LabPage, checks_of, solution_of
 from dsviz._steps import FIRST_LAB
@@ -73,8 +73,7 @@ def printed(page, expression):
 @pytest.fixture(scope="module")
 def offline(chromium, tmp_path_factory):
     """A browser that has opened a lab and the top of a lesson, and then lost its network."""
-    if not shutil.which("npm"):
-        pytest.skip("npm is not installed, so Pyodide can't be fetched: no web edition")
+    need_npm()
     folder = tmp_path_factory.mktemp("offline")
     command = [sys.executable, "-c", BUILD, folder, LESSON, f"labs/{FIRST_LAB}"]
     subprocess.run(command, cwd=ROOT, check=True, timeout=280)
