@@ -4,12 +4,14 @@ import random
 import re
 import subprocess
 import sys
+import threading
 from pathlib import Path
 
 import leaky_nodes
 import pytest
 import quorum_runs
 
+from dsviz import Scenario
 from dsviz.check.culprit import guess
 from dsviz.check.determinism import deterministic
 from dsviz.check.exhaustive.exhaust import exhaust
@@ -64,11 +66,11 @@ def test_a_process_that_does_not_answer_leaves_it_undecided():
     assert "0.001 s" in verdict.sentence
 
 
-def test_what_a_notebook_defines_is_refused_with_the_remedy(monkeypatch):
-    monkeypatch.setattr("importlib.util.find_spec", lambda name: None)
-    monkeypatch.setattr(leaky_nodes.Clean, "__module__", "__main__")
-    with pytest.raises(DsvizError, match=r"scenario: .*Clean.*\.py"):
-        deterministic(leaky_nodes.scenario())
+def test_what_cannot_be_sent_is_refused_with_the_remedy():
+    lock = threading.Lock()
+    scenario = Scenario("locked", {"a": leaky_nodes.Clean()}, 100, checks=(lambda trace: lock,))
+    with pytest.raises(DsvizError, match=r"scenario: this cannot be sent .* importable file"):
+        deterministic(scenario)
 
 
 # The order of a set and the hash of a text are fixed within one process, and two runs of a handler
