@@ -18,18 +18,21 @@ ROOT = Path(__file__).resolve().parent.parent
 # What each part may import, besides its own part. The ground floor lies under everything else.
 GROUND = {
     "errors", "texts", "trace", "laws", "views", "narration", "content", "_interrupts",
+    "_files", "_prose",
 }  # fmt: skip
 MAY_IMPORT = {
     "_interrupts": set(),
-    "errors": set(),
+    "_files": set(),
+    "_prose": set(),
+    "errors": {"_prose"},
     "views": set(),
     "notices": set(),
     "laws": {"errors"},
     "texts": {"errors"},
-    "trace": {"errors"},
+    "trace": {"errors", "_prose"},
     "narration": {"errors", "trace"},
     "content": {"errors", "narration", "__version__"},
-    "answers": {"content", "notices", "texts"},
+    "answers": {"content", "notices", "_files"},
     "sim": GROUND - {"content"},
     # A cluster says what it promises, so it names the checks that hold it to that.
     "concepts": GROUND | {"sim", "check"},
@@ -48,6 +51,7 @@ MAY_IMPORT = {
     "grading": GROUND | {"check", "sim", "concepts", "dives", "problems", "shipped", "_cells"},
     "shipped": {"_covers"},
     "_covers": set(),
+    "_npm": {"errors", "_files"},
     "_cells": set(),
     # The second runtime reuses the engines' workspaces and the sandbox's encoding of values.
     "real": GROUND | {"sim", "engines", "grading", "notices", "__version__"},

@@ -11,11 +11,14 @@ from pathlib import Path
 
 import pytest
 
+from dsviz.classroom.course import secret_in
 from dsviz.commands.replay import replay
 from dsviz.errors import DsvizError
+from dsviz.grading.variant import seed_of
 from dsviz.texts import decoded, print_anywhere, progress_stream, read_text
 
 FOUND = Path(__file__).parent / "golden" / "found"
+LAB = Path(__file__).parents[1] / "labs" / "03-failover" / "03-failover.ipynb"
 TEXT = '{"a": "é→😀"}\n{"b": 2}\n'
 
 SAVED = {
@@ -33,22 +36,53 @@ SAVED = {
 
 @pytest.mark.parametrize("how", SAVED)
 def test_it_is_the_same_text_however_it_was_saved(how):
-    assert decoded(SAVED[how]) == TEXT
+    assert decoded(SAVED[how]) == (TEXT, True)
 
 
 @pytest.mark.parametrize("data", [b"", b"a", b"ab", b"\xef\xbb\xbf"])
-def test_short_files(data):
-    assert decoded(data) == data.decode("utf-8-sig")
+def test_short_files(data, caplog):
+    assert decoded(data).text == data.decode("utf-8-sig")
+    assert not caplog.records
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
+@pytest.mark.parametrize("name", ["JOSÉ NÚÑEZ", "Šimon Žák", "Seán O’Neil", "Zoë", "Søren Ågård"])
+def test_one_accented_name_is_enough_to_tell_the_encoding(name, encoding):
+    text = f"Name,ID\n{name},66947\nAda Byron,6207\n"
+    assert decoded(text.encode(encoding)) == (text, encoding != "cp1252")
+
+
+def test_a_byte_that_windows_1252_lacks_leaves_the_rest_readable():
+    assert decoded(b"Jos\xe9 \x81") == ("José \x81", False)
+
+
+# The seeds were computed at commit 75bfdb57. A grade can be disputed years later.
+SEEDS = {
+    "Zk3-9fQx_LmA7tRw2YcB0pHs5VdNe8Uj": 484433637,
+    "größer§ÄÖÜ€é ßüñ-2026": 637076638,
+    "My 秘密の鍵-课程密码-пароль-😀": 690149091,
+    "two lines, with\r\na Windows line end": 140394055,
+    "a]{$~|`^}<#*&%@\\!?": 559957094,
+}
+
+
+@pytest.mark.parametrize("mark", ["", "\ufeff"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be", "utf-16", "utf-32"])
+@pytest.mark.parametrize("secret", SEEDS)
+def test_an_existing_secret_gives_the_same_seeds(secret, encoding, mark, tmp_path):
+    path = tmp_path / "course.secret"
+    path.write_bytes(f"{mark}{secret}\r\n".encode(encoding))
+    assert seed_of(secret_in(path), "04-quorum", "ada", 0) == SEEDS[secret]
 
 
 @pytest.mark.parametrize(
     ("data", "line"),
-    [(b"one\ntw\xf6\n", 2), (b"PK\x03\x04\x00\x00", 1), (codecs.BOM_UTF16_LE + b"a\x00b", 1)],
+    [(b"one\ntw\0\n", 2), (b"PK\x03\x04\x00\x00", 1), (codecs.BOM_UTF16_LE + b"a\x00b", 1)],
 )
 def test_what_is_no_text_is_said_with_its_line(data, line, tmp_path):
     path = tmp_path / "file"
     path.write_bytes(data)
-    with pytest.raises(DsvizError, match=f"file: line {line} is not valid UTF-8; save"):
+    with pytest.raises(DsvizError, match=f"file: line {line} is not text; save"):
         read_text(path)
 
 
@@ -100,12 +134,15 @@ def test_a_console_that_knows_few_characters_gets_the_whole_report(run, tmp_path
     assert b"violated" in done.stdout
 
 
-def test_json_stays_json_on_such_a_console():
-    raw = io.BytesIO()
-    stream = io.TextIOWrapper(raw, encoding="ascii")
-    print_anywhere(stream)
-    print(json.dumps(TEXT, ensure_ascii=False), file=stream, flush=True)
-    assert json.loads(raw.getvalue()) == TEXT
+@pytest.mark.parametrize("whole_class", [False, True])
+def test_json_stays_json_on_such_a_console(tmp_path, whole_class):
+    # JSON has no escapes like those of backslashreplace, which are \xe9 and \U0001f600 here.
+    notebook = tmp_path / "class" / "José😀" / LAB.name
+    notebook.parent.mkdir(parents=True)
+    notebook.write_bytes(LAB.read_bytes())
+    graded = [tmp_path / "class", "--out", tmp_path / "out"] if whole_class else [notebook]
+    done = in_c_locale("grade", *graded, "--json")
+    assert "José😀" in str(json.loads(done.stdout))
 
 
 def test_a_progress_bar_leaves_no_coloured_stripe_in_a_notebook(monkeypatch):
@@ -129,7 +166,8 @@ def test_replay_prints_and_saves_in_an_ascii_locale(run, tmp_path, saved):
     done = in_c_locale("replay", path, "--save", tmp_path / saved)
     assert (done.returncode, done.stderr) == (1, b"")
     assert b"violated" in done.stdout
-    assert os.fsencode(saved) in done.stdout
+    shown = saved.replace("é", r"\udcc3\udca9")  # in this locale, the name is only bytes
+    assert shown.encode() in done.stdout
     assert (tmp_path / saved).read_text(encoding="utf-8")
 
 
@@ -142,15 +180,14 @@ def test_hunt_reports_in_an_ascii_locale():
 
 @pytest.mark.parametrize("packed", [False, True])
 def test_a_class_with_accented_names_is_graded_in_an_ascii_locale(tmp_path, packed):
-    lab = Path(__file__).parents[1] / "labs" / "03-failover" / "03-failover.ipynb"
     submissions = tmp_path / ("class.zip" if packed else "class")
     if packed:
         with zipfile.ZipFile(submissions, "w") as archive:
             for student in ("José", "Zoë"):
-                archive.write(lab, f"{student}/{lab.name}")
+                archive.write(LAB, f"{student}/{LAB.name}")
     else:
         (submissions / "José").mkdir(parents=True)
-        (submissions / "José" / lab.name).write_bytes(lab.read_bytes())
+        (submissions / "José" / LAB.name).write_bytes(LAB.read_bytes())
     done = in_c_locale("grade", submissions, "--jobs", "1", "--out", tmp_path / "out")
     assert done.returncode == 0, done.stderr
     assert done.stdout.isascii()
@@ -162,4 +199,4 @@ def test_file_name_bytes_and_unknown_characters_can_be_adjacent():
     stream = io.TextIOWrapper(raw, encoding="ascii", errors="surrogateescape")
     print_anywhere(stream)
     print("\udcc3\udca9→😀", end="", file=stream, flush=True)
-    assert raw.getvalue() == b"\xc3\xa9\\u2192\\ud83d\\ude00"
+    assert raw.getvalue() == rb"\udcc3\udca9\u2192\U0001f600"

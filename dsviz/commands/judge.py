@@ -7,6 +7,7 @@ import sys
 from collections.abc import Iterable
 from typing import TextIO
 
+from dsviz._prose import counted
 from dsviz.check.histories.reading import Reading
 from dsviz.check.histories.recorded import read_history, shown_path
 from dsviz.check.histories.second_reading import judged_as_read
@@ -37,10 +38,10 @@ def judge_files(
         try:
             line = _judge(path, budget or Budget(), reading or Reading())
         except DsvizError as error:
-            _say(err or sys.stderr, str(error))
+            print(error, file=err or sys.stderr, flush=True)
             status = 2
         else:
-            _say(out or sys.stdout, f"{shown_path(path)}: {line}")
+            print(f"{shown_path(path)}: {line}", file=out or sys.stdout, flush=True)
     return status
 
 
@@ -56,20 +57,6 @@ def _judge(path: str | os.PathLike[str], budget: Budget, reading: Reading) -> st
         return f"undecided ({budget})"
     note = note and f"; {note}"
     if found.status == "ok":
-        operations = _many(len(history), "operation")
-        return f"linearizable ({operations}, {_many(count_clients(history), 'client')}){note}"
+        operations = counted(len(history), "operation")
+        return f"linearizable ({operations}, {counted(count_clients(history), 'client')}){note}"
     return f"not linearizable: {found.sentence}{note}"
-
-
-def _many(count: int, what: str) -> str:
-    return f"{count:,} {what}" if count == 1 else f"{count:,} {what}s"
-
-
-def _say(stream: TextIO, line: str) -> None:
-    """Print a line, also where the terminal does not know all its characters."""
-    try:
-        print(line, file=stream)
-    except UnicodeEncodeError:
-        encoding = getattr(stream, "encoding", None) or "ascii"
-        print(line.encode(encoding, "backslashreplace").decode(encoding), file=stream)
-    stream.flush()

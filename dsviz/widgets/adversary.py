@@ -14,6 +14,7 @@ from functools import cached_property
 from html import escape
 from typing import Any
 
+from dsviz._prose import counted as with_noun
 from dsviz._what_if.run import WhatIf
 from dsviz.answers import answer, keep
 from dsviz.concepts import name_of, part
@@ -311,7 +312,7 @@ class Adversary(Player):
 
 
 def _faults(count: int) -> str:
-    return f"{count} fault" + ("" if count == 1 else "s")
+    return with_noun(count, "fault")
 
 
 def adversary(lesson: str, link: str | None = None) -> Adversary:
