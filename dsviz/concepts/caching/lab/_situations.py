@@ -28,7 +28,6 @@ from dsviz.sim.scenario import Scenario
 _TEXT = feedback_text(__file__)
 
 RUNS = Setting(busy_shop, PROMISES, ("App", "Cache", "Relay"), {"Cache": PlainCache}, begin=200)
-SERVERS = (*APPS, "cache", "db", "relay")
 APP1, APP2 = APPS[:1], APPS[1:]
 
 
@@ -171,11 +170,6 @@ RELAY_FAULTS = (
         Cut("relay", "db", 0, 160),
         Reorder(45, "db", "relay", 160, 90),
     ),
-)
-#: Every message but those of the clients, whose links never fail.
-INTERNAL = (
-    *("get", "hit", "miss", "wait", "set", "delete", "deleted"),
-    *("select", "row", "update", "updated", "poll", "change", "clear"),
 )
 
 RACES = (

@@ -21,8 +21,8 @@ BARRIER, PERIOD = "barrier", 100  # ms between two barriers
 SYNC, SETTLED = 10.0, 300  # ms that a disk takes; ms to recover
 LATER = {"a": 0, "b": 35}  # ms by which a log has its barriers later
 LENGTH = 1200  # ms
-#: The message that announces a barrier to each node. Version 1 calls the coordinator keeper.
-RECIPIENTS = {"sink": "barrier", "coord": "saved", "keeper": "saved"}
+#: The message that announces a barrier to each node.
+RECIPIENTS = {"sink": "barrier", "coord": "saved"}
 
 
 @cache

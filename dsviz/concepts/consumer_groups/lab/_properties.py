@@ -260,7 +260,6 @@ def nothing_lost(trace: Trace) -> Verdict:
 ALONE = (no_errors, dealt_well)
 FORM = (well_formed, no_errors)
 MEMBER = (own_partitions, hands_over)
-COORDINATOR_ALONE = (*FORM, one_owner, commits, balanced, served, asks_for_little)
 MEMBER_ALONE = (*FORM, *MEMBER, goes_on)
 OWNERS = (*FORM, one_owner, own_partitions, served, goes_on)
 COMMITS = (*FORM, commits, own_partitions, hands_over, served, nothing_lost)

@@ -74,7 +74,7 @@ AGAIN = (
         *_TEXT.situation("shop-cut-off-during-rebuild"), lambda at: [Cut("a", "view", at, 90)]
     ),
 )
-RELAY = ("events", "ack", "rebuild", "ok", "have")  # the last is from version 1
+RELAY = ("events", "ack", "rebuild", "ok")
 AIMED = Attack(
     Adversary(
         (*SHOPS, "view"),

@@ -108,7 +108,6 @@ _MOVES = Search("moves", moves, MODEL, JUDGED, runs=520, probes=("read",))
 SEARCHES = (
     Search("placement", placement, FaultModel((), until=0), JUDGED, runs=1),
     _MOVES,
-    # It is marked as extreme because version 1 did not have to survive a late freeze.
     Search("stragglers", stragglers, FaultModel((), until=0), JUDGED, runs=120, is_extreme=True),
     odd_values(_MOVES, 30, writes=("write",)),
     long_runs(_MOVES, 16, partial(moves, is_long=True), times=LONG),

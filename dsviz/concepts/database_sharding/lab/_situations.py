@@ -96,7 +96,6 @@ SLOW_COPIES = Situation(
     "",
     lambda at: [Delay(10, *link, 100, SHUTTLES - 100) for link in (("s1", "s2"), ("s2", "s1"))],
 )
-HANDOVER = ("copy", "entries", "ack", "have", "copied", "freeze", "assign")  # have: version 1
 SHUTTLING = replace(RUNS, cluster=shuttle)
 STRAGGLERS = (
     Situation(

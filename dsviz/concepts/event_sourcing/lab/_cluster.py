@@ -134,7 +134,5 @@ class Tells(Node):
                 self.position = place
                 self.send("post", "mail", position=place, amount=event["amount"])
 
-    on_news = on_events  # its older name
-
     def on_sent(self, msg: Message) -> None:
         pass

@@ -72,8 +72,6 @@ LATE_CONFIRMATION = Situation(
     after=(30, 45),
 )
 
-ANSWERS = ("loaded", "appended", "conflict")
-STORE = ("append", *ANSWERS)
 
 MONEY = situations(RUNS, "the money is right", 3, *DECIDES, label="balances are correct")
 ONCE = situations(

@@ -16,7 +16,6 @@ RUNS = Setting(cluster, PROMISES, ("Cart",))
 CROWDED = replace(RUNS, cluster=crowded)
 
 CALM = Situation(*_TEXT.situation("calm"))
-STATE = ("state",)  # clients send each request once
 CROWD = Situation(_TEXT.name("crowd"), "", setting=CROWDED)
 
 

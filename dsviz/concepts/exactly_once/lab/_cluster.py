@@ -95,8 +95,6 @@ class Decides(Node):
         self.decide(msg.epoch, True)
         self.reply(msg, "ended" if self.outcome[msg.epoch] else "fenced", epoch=msg.epoch)
 
-    on_end = on_end_txn  # its released name
-
     def decide(self, epoch: int, commit: bool) -> None:
         if epoch not in self.outcome:
             self.outcome[epoch] = commit

@@ -117,9 +117,7 @@ REMEMBERS = (
         ],
     ),
 )
-PROTOCOL = ("begin", "begun", "write", "written", "end_txn", "marker", "marked")
-OLD_KINDS = ("end", "mark")  # in notebooks of version 1
-KINDS = (*PROTOCOL, *OLD_KINDS)
+KINDS = ("begin", "begun", "write", "written", "end_txn", "marker", "marked")
 #: It starts from a run with an abort, so that faults hit both kinds of decision.
 AIMED = Attack(
     Adversary(

@@ -32,16 +32,9 @@ class App(OpenLoop):
     def on_fail(self, msg: Message) -> None:
         """Keep waiting, because the other server may be the leader."""
 
-    def on_no(self, msg: Message) -> None:
-        """Handle `fail` under its name of version 1."""
-
 
 class Reader(OpenLoop):
     """Reads the log, which succeeds only at the leader."""
-
-    def on_no(self, msg: Message) -> None:
-        """Handle `fail` under its name of version 1."""
-        self.answer("fail", None, msg.re)
 
 
 def cluster(classes: Classes, seed: int, over: float) -> Scenario:
@@ -114,7 +107,7 @@ class ScriptedServer(Node):
     def on_log(self, msg: Message) -> None:
         """Ignore the reply, which only the properties read."""
 
-    on_fenced = on_vote = on_refused = on_fail = on_log  # `fail` is a refusal in version 1
+    on_fenced = on_vote = on_refused = on_log
 
 
 def scripted(script: Script, classes: Classes, seed: int, over: float) -> Scenario:

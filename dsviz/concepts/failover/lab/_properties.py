@@ -33,8 +33,7 @@ def a_vote_is_lent_to_one(trace: Trace) -> Verdict:
 def a_vote_is_renewed(trace: Trace) -> Verdict:
     """Check that the holder of a vote is not refused when it asks again in the same epoch.
 
-    For runs in which no monitor restarts, and messages keep their order. Version 1 had one
-    message for `refused` and `fail`.
+    For runs in which no monitor restarts, and messages keep their order.
     """
     name, asked = "a vote is renewed", dict[int, int]()
     lent = dict[str, tuple[str, int, float]]()  # by monitor: to whom, in which epoch, until when
@@ -45,7 +44,7 @@ def a_vote_is_renewed(trace: Trace) -> Verdict:
             asked[msg.id] = msg.epoch
         elif msg.kind == "vote" and msg.re in asked:
             lent[monitor] = server, asked[msg.re], at + LEASE - SYNC
-        elif msg.kind in ("refused", "fail") and monitor in lent:
+        elif msg.kind == "refused" and monitor in lent:
             holder, epoch, until = lent[monitor]
             if (server, asked.get(msg.re)) == (holder, epoch) and at < until:
                 said = f"{monitor} refused {server} at {at:,.0f} ms"

@@ -40,17 +40,14 @@ STEADY = replace(RUNS, promises=(*RUNS.promises, a_vote_is_renewed))
 CALM = Situation(*_TEXT.situation("calm"))
 SLEEPS = Situation(*_TEXT.situation("sleeps"), lambda at: [Pause("s1", at, 400)])
 DIES = Situation(*_TEXT.situation("dies"), lambda at: [Crash("s1", at)])
-INTERNAL = (
-    *("request_vote", "vote", "refused", "open", "append", "log", "fenced"),
-    *("ask", "yes", "no", "outdated"),  # their names in version 1
-)
+INTERNAL = ("request_vote", "vote", "refused", "open", "append", "log", "fenced")
 AIMED = Attack(
     Adversary(
         (*MONITORS, "storage"),
         (
             Late(INTERNAL, (50, 200, 320)),
-            Lose(("vote", "yes", "log")),
-            Repeat(("request_vote", "ask", "append")),
+            Lose(("vote", "log")),
+            Repeat(("request_vote", "append")),
             Kill((5,), power=True),
             Kill((5,), SERVERS),
             Freeze((200,), SERVERS),

@@ -34,8 +34,6 @@ class Reads(Client):
         self.send(msg.src, "done", version=msg.version)
         self.answer("ok", msg.items)
 
-    on_list = on_page  # its released name
-
 
 class Returns(Node):
     """Reads the list, and asks for the same version again `later` ms afterwards."""
@@ -65,8 +63,6 @@ class Returns(Node):
 
     def on_gone(self, msg: Message) -> None:
         pass
-
-    on_list = on_page  # its released name
 
 
 RETURNING = {
@@ -102,8 +98,6 @@ class Browses(Node):
     def on_gone(self, msg: Message) -> None:
         pass
 
-    on_list = on_page  # its released name
-
 
 class Audits(Node):
     """Publishes now and then, and keeps asking for old versions, on which it has no lease."""
@@ -135,12 +129,6 @@ class Audits(Node):
 
     on_gone = on_outdated = on_page
 
-    # Their released names
-    on_list = on_page
-    on_committed = on_published
-    on_conflict = on_outdated
-    on_timer_commit = on_timer_publish
-
 
 class Undoes(Node):
     """Adds something to the list, and takes it away again at once."""
@@ -165,11 +153,6 @@ class Undoes(Node):
 
     def on_outdated(self, msg: Message) -> None:
         self.send("store", "read", version=0)
-
-    # Their released names
-    on_list = on_page
-    on_committed = on_published
-    on_conflict = on_outdated
 
 
 def cluster(classes: Classes, seed: int, over: float) -> Scenario:
@@ -238,11 +221,6 @@ class Appends(Node):
 
     def on_outdated(self, msg: Message) -> None:
         self.send("store", "read", version=0)
-
-    # Their released names
-    on_list = on_page
-    on_committed = on_published
-    on_conflict = on_outdated
 
 
 class Send(NamedTuple):

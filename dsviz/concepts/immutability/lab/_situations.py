@@ -24,7 +24,6 @@ _TEXT = feedback_text(__file__)
 
 CLASSES = ("Store", "Writer")
 KINDS = ("read", "page", "publish", "published", "outdated")
-OLD_KINDS = ("list", "commit", "committed", "conflict")  # the adversary sees them untranslated
 
 RUNS = Setting(cluster, PROMISES, CLASSES, {"Writer": Appends})
 TRUTHFUL = (no_errors, invariants.replies_are_true)
@@ -51,7 +50,7 @@ AIMED = Attack(
         ("w1", "w2"),
         (
             Late(ms=(15, 60, 230)),
-            Repeat((*KINDS, *OLD_KINDS)),
+            Repeat(KINDS),
             Freeze((60, 230)),
             Kill((5,)),
         ),

@@ -89,8 +89,6 @@ class Chooses(Node):
     def tell(self) -> None:
         self.broadcast((*SERVERS, *self.clients), "lead", leader=self.leader, epoch=self.epoch)
 
-    on_beat, on_mine = on_heartbeat, on_log_end  # their released names
-
 
 class Scripted(Chooses):
     """Holds elections at fixed times, each among the two servers that it reaches then."""

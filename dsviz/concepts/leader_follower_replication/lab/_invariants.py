@@ -53,7 +53,7 @@ def _entries(msg: Message) -> dict[int, Any]:
 
 
 def _length(shown: dict[str, Any]) -> int:
-    return int(shown.get("length", shown.get("lsn", 0)))  # version 1 shows `length`
+    return int(shown.get("lsn", 0))
 
 
 class _Cluster:

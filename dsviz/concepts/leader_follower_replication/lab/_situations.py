@@ -24,8 +24,7 @@ _TEXT = feedback_text(__file__)
 RUNS = Setting(cluster, JUDGED, ("Replica",), begin=151.0, spread=1)
 
 CALM = Situation(_TEXT.name("calm"), _TEXT.hint("copies-at-ack"))
-#: The adversary reads a run as it is, so it also needs the names of version 1.
-REPLICATION = ("entries", "ack", "reject", "append", "have", "differ")
+REPLICATION = ("entries", "ack", "reject")
 AIMED = Attack(
     Adversary(
         SERVERS,

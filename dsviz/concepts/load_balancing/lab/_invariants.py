@@ -24,7 +24,6 @@ PRICE, MOST = 10, 30
 PASSED_OVER = 100
 #: In a panic, at least two draws in five have no allowed server in them.
 AVOIDED = 30
-TIMERS = ("timeout", "silence")  # the timer of an attempt, today and in version 1
 EXACTLY = 1e-6  # ms: at a boundary, both answers are right
 
 LESS_BUSY = "the less busy of two"
@@ -155,7 +154,7 @@ def _breaches(trace: Trace, step: int, spread: bool) -> Iterator[tuple[float, in
             number = data.number if what == "deliver" else next(due, 0)
             if what == "timer" and number not in tries and "fail" in replied:
                 yield at, seq, (TIMES_OUT, f"lb timed out an attempt, but not after {PATIENCE} ms")
-            if number not in tries or (what == "timer" and data not in TIMERS):
+            if number not in tries or (what == "timer" and data != "timeout"):
                 continue
             failed, deadline, since = tries.pop(number)
             well = what == "deliver" and data.kind == "done"

@@ -22,8 +22,6 @@ class App(OpenLoop):
     def on_unknown(self, msg: Message) -> None:
         self.answer("info", None, msg.re)
 
-    on_unsure = on_unknown  # its released name
-
 
 class Reader(OpenLoop):
     """Reads the whole log from the leader."""
@@ -48,8 +46,6 @@ class Watch(Node):
         alive = tuple(broker for broker, at in self.heard.items() if self.now - at < NOTICED)
         self.send("ctl", "alive", brokers=alive)
         self.set_timer("look", 50)
-
-    on_beat = on_heartbeat  # its released name
 
 
 def cluster(classes: Classes, seed: int, over: float) -> Scenario:

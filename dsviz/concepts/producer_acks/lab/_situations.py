@@ -33,7 +33,7 @@ def setting(*stand_ins: str) -> Setting:
     )
 
 
-RUNS, BROKERS_ALONE, NO_PRODUCER = setting(), setting("ctl", "p"), setting("p")
+RUNS, NO_PRODUCER = setting(), setting("p")
 
 # What can go wrong, by the class that has to think of it ----------------------------------------
 

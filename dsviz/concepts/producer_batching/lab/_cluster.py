@@ -28,8 +28,6 @@ class App(OpenLoop):
     def on_unknown(self, msg: Message) -> None:
         self.answer("info", None, msg.re)
 
-    on_taken, on_unsure = on_returned, on_unknown  # their released names
-
 
 class Replica(Node):
     """Sends heartbeats, without which the broker refuses every batch."""

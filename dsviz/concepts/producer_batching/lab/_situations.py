@@ -101,7 +101,6 @@ FLUSH_AT_LIMIT = Situation(
         RUNS, cluster=partial(few_records, times=range(10, 23), flushes=(24,)), begin=0, spread=1
     ),
 )
-WIRED = ("produce", "ack", "error", "stored", "refused")  # the last two are from version 1
 
 ONCE = situations(
     RUNS,

@@ -12,7 +12,6 @@ from dataclasses import replace
 from dsviz.concepts.quorum.lab._demo import BENCHMARK, DEMO
 from dsviz.concepts.quorum.lab._properties import RULES
 from dsviz.concepts.quorum.lab._search import SEARCHES
-from dsviz.concepts.quorum.lab._situations import BOTH as BOTH  # `_cluster` has another
 from dsviz.concepts.quorum.lab._situations import GRADED
 from dsviz.concepts.quorum.lab._steps import CHECKS
 from dsviz.grading.kit import pair, stepwise_lab

@@ -27,5 +27,5 @@ LAB = stepwise_lab(
     searches=SEARCHES,
     superseded=("partition",),  # it expects the given hash
     hints=HINTS,
-    _terms=(("what=mark", "a barrier"),),  # old notebooks compare with that value, so it stays
+    _terms=(("what=mark", "a barrier"),),  # saved notebooks compare with that value, so it stays
 )

@@ -109,8 +109,6 @@ class Log(Node):
         self.asked = msg
         self.give()
 
-    on_append, on_mark, on_read = on_produce, on_barrier, on_fetch  # their older names
-
     def give(self) -> None:
         if self.asked is not None and self.asked.offset < self.length:
             entry = self.entries[self.asked.offset]

@@ -72,7 +72,7 @@ FORGETS = (
 )
 
 
-METADATA, BARRIERS = ("metadata", "topic"), ("barrier", "mark")  # with their names in version 1
+METADATA, BARRIERS = ("metadata",), ("barrier",)
 #: It starts from runs with a paused partition, so that faults hit while records are held back.
 AIMED = Attack(
     Adversary(

@@ -19,7 +19,6 @@ Judge = Callable[[Trace], Verdict]
 
 DAMAGE = "damaged records are detected"
 ANSWERED = "requests are answered"
-JOURNALED = "durable before told"  # only in version 1, which takes its rules from here
 
 #: What a start may end with: the disk failed, or the log is damaged beyond what was torn.
 ALLOWED = ("DiskError", "Corrupt", "CorruptLogError")
@@ -150,7 +149,6 @@ RULES = {
     "acked transfers survive": Rule(1),
     "the books balance": Rule(2),
     "recovers a prefix": Rule(2),
-    JOURNALED: Rule(3, "Did a sync begin after the append, and end before the `ok`?"),
     invariants.SYNCED: Rule(3, "Did a sync begin after the append, and end before the `ok`?"),
     invariants.AHEAD: Rule(
         7, "If the power fails now, can a page have a change that the log lacks?"

@@ -44,8 +44,6 @@ class Controller(Node):
             self.lives[msg.src] = msg.incarnation
             self.distrust(msg.src)
 
-    on_beat = on_heartbeat  # its older name
-
     def distrust(self, broker: str) -> None:
         """A restarted broker may have lost records, so it leads only if no other one can."""
         others = tuple(one for one in self.may_lead if one != broker)

@@ -9,12 +9,10 @@ from dsviz.dives.ordering_service.lab._demo import BENCHMARK, DEMO
 from dsviz.dives.ordering_service.lab._hints import HINTS
 from dsviz.dives.ordering_service.lab._properties import RULES
 from dsviz.dives.ordering_service.lab._search import SEARCHES
-from dsviz.dives.ordering_service.lab._situations import GRADED, HIDDEN, SEATS
+from dsviz.dives.ordering_service.lab._situations import GRADED, HIDDEN
 from dsviz.dives.ordering_service.lab._steps import CHECKS
 from dsviz.grading.kit import stepwise_lab
 from dsviz.grading.kit._questions import read_questions
-
-__all__ = ["LAB", "SEATS"]  # `_properties` has another SEATS, which `moved_from` would find first
 
 LAB = stepwise_lab(
     "C-ordering-service",

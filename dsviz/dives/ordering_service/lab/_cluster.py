@@ -189,8 +189,6 @@ class Wishes(Node):
                     for desk, to in zip(DESKS, self.wishes(order, event["type"]), strict=True):
                         self.send(desk, "change", order=order, to=to)
 
-    on_news = on_events  # its older name
-
     def wishes(self, order: str, state: str) -> tuple[str, str]:
         """Return what each desk is to make of an order."""
         if state == "released":

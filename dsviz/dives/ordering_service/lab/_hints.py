@@ -27,7 +27,6 @@ def _who_appended(trace: Trace, verdict: Verdict) -> str:
 
 def _said(row: Any, verdict: Verdict) -> bool:
     what, order, _ = row.data.split()
-    what = "held" if what == "reserved" else what  # as in `hall`
     return verdict.sentence.startswith(f"{order} was {what} at {row.time:,.0f} ms")
 
 

@@ -35,9 +35,8 @@ class Noted(NamedTuple):
 
 
 def hall(trace: Trace) -> list[Noted]:
-    """Return the events of the stream. Notebooks of version 1 call a held order "reserved"."""
-    events = (Noted(row.time, *row.data.split()) for row in trace.select("log", "store"))
-    return [one._replace(what="held") if one.what == "reserved" else one for one in events]
+    """Return the events of the stream."""
+    return [Noted(row.time, *row.data.split()) for row in trace.select("log", "store")]
 
 
 def charges(trace: Trace) -> list[Noted]:

@@ -68,8 +68,6 @@ class FickleSaga(Wishes):
             for to in self.random.sample(list(BEFORE), 2):
                 self.send(self.random.choice(DESKS), "change", order=order, to=to)
 
-    on_news = on_events  # its older name
-
 
 def _orders(random: Random, count: int, span: int, slow: float) -> list[Op]:
     """Return orders whose names are not sorted. The provider is slow for a share of them."""

@@ -46,8 +46,6 @@ class Monitor(Node):
             self.epoch, self.hears, self.until = msg.epoch, msg.src, self.now + LEASE
             self.reply(msg, "granted", epoch=msg.epoch, sent=msg.sent)
 
-    on_beat = on_heartbeat  # its name in version 1
-
     def on_timer_look(self) -> None:
         if self.now >= self.until:
             self.broadcast(SERVERS, "expired", epoch=self.epoch)

@@ -197,12 +197,10 @@ WRITTEN_SINCE = Situation(
 FAILOVER = Situation(
     _TEXT.name("failover"), "", lambda at: [Crash("a", at), Restart("a", at + 170)]
 )
-#: The adversary reads untranslated traces, so it also needs the names of version 1.
-_AIMED_AT = (*invariants.PROTOCOL, "append", "have", "how_far", "so_far")
 MOVES = (
-    Lose(_AIMED_AT),
-    Late(_AIMED_AT, (40, 150, 250)),
-    Repeat(_AIMED_AT),
+    Lose(invariants.PROTOCOL),
+    Late(invariants.PROTOCOL, (40, 150, 250)),
+    Repeat(invariants.PROTOCOL),
     Kill((2, 130), power=True),
     Freeze((130,)),
     Isolate((150,), among=(*SERVERS, *MONITORS)),

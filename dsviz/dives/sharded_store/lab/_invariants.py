@@ -19,7 +19,7 @@ ONE_BY_ONE = "copies change one at a time"
 MOVED = "a move is confirmed only when it is safe"
 ADDS_FIRST = "the shard keeps five members"
 CAUGHT_UP = "a new member has the log"
-MEMBERSHIP = ("members", "copies")  # the kind of a membership entry, today and in version 1
+MEMBERSHIP = "members"  # the kind of a membership entry
 
 Copies = frozenset[str]
 
@@ -43,7 +43,7 @@ class Changes:
         """Take note of an `append_entries` that is sent or an `append_reply` that is delivered."""
         if msg.kind == "append_entries":
             for place, (_, what, about) in enumerate(msg.entries, msg.prev_log_index):
-                if what in MEMBERSHIP:
+                if what == MEMBERSHIP:
                     self.known.setdefault((place, frozenset(about)), set()).add(msg.src)
         for (place, _), servers in self.known.items() if acknowledges(msg) else ():
             if msg.match_index > place:
@@ -101,7 +101,7 @@ def changes_are_sound(trace: Trace) -> Verdict:
         entries = msg.entries if sent and msg.kind == "append_entries" else ()
         for place, (term, what, about) in enumerate(entries, msg.body.get("prev_log_index", 0)):
             before, old = last.get(term, (-1, None))
-            if what not in MEMBERSHIP or place <= before:
+            if what != MEMBERSHIP or place <= before:
                 continue
             new = frozenset(about)
             last[term] = place, new
@@ -132,7 +132,7 @@ def reads_are_sure(trace: Trace, lease: float = LEASE - MARGIN, latest: bool = F
             changes.note(msg)
             terms[msg.src] = msg.term
             for _, what, about in msg.entries if latest else ():
-                if what in MEMBERSHIP:
+                if what == MEMBERSHIP:
                     newest[msg.term] = [frozenset(about)]
         elif acknowledges(msg) and not sent:
             heard[msg.dst][msg.src] = max(msg.sent_at, heard[msg.dst].get(msg.src, -inf))

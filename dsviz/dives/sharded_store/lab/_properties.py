@@ -149,7 +149,7 @@ def counted(trace: Trace, verdict: Verdict) -> str | None:
         elif msg.kind == "ok" and msg.dst == "ops" and len(copies) > 5:
             return f"{said}, and told ops “ok” at {row.time:,.0f} ms"
         for _, what, about in msg.body.get("entries", ()) if msg.kind == "append_entries" else ():
-            if what in MEMBERSHIP and about != copies:
+            if what == MEMBERSHIP and about != copies:
                 copies = about
                 said = f"from {msg.sent_at:,.0f} ms on, {msg.src}'s members were {listed(copies)}"
                 empty = [one for one in copies if one in crashed and one not in (*has, msg.src)]

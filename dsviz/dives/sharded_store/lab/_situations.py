@@ -134,7 +134,7 @@ AIMED = Attack(
         ("a1",),
         (
             Lose(("ok",)),
-            Late(("append_reply", "append_entries", "have", "append"), (2200,)),  # also version 1
+            Late(("append_reply", "append_entries"), (2200,)),
             Kill((50,), power=True),
             Isolate((2500,), among=SERVERS),
         ),

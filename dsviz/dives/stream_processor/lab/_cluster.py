@@ -68,8 +68,6 @@ class Source(Node):
             self.pass_on(msg.n)
             self.reply(msg, "snapshot", epoch=self.epoch, n=msg.n, state=self.position, tx=None)
 
-    on_barrier = on_trigger  # its released name
-
     def pass_on(self, barrier: int | None = None) -> None:
         """Send what has come since, and behind it perhaps a barrier."""
         since, now = self.position, self.now
@@ -181,8 +179,6 @@ class Steady(Node):
             self.send("out", "commit", tx=tx)
         self.set_timer("tick", 10)
 
-    on_timer_look = on_timer_tick  # its released name
-
     def on_snapshot(self, msg: Message) -> None:
         if (msg.epoch, msg.n) == (self.epoch, self.complete + 1):
             self.came[msg.src] = msg
@@ -193,8 +189,6 @@ class Steady(Node):
             self.came = {}
             self.disk.write("state", (self.epoch, self.complete, self.states, self.open))
             self.disk.sync("state")
-
-    on_part = on_snapshot  # its released name
 
     def on_committed(self, msg: Message) -> None:
         self.open = [tx for tx in self.open if tx != msg.tx]

@@ -85,9 +85,7 @@ NIGHT = (
     ),
 )
 PROTOCOL = ("trigger", "write", "written", "snapshot", "restore", "commit", "committed")
-PROTOCOL_1 = ("barrier", "part")  # what version 1 calls a trigger and a snapshot
-_KINDS = (*PROTOCOL, *PROTOCOL_1)
-MOVES = (Lose(_KINDS), Late(_KINDS, (70, 130, 280)), Repeat(_KINDS), Kill((5,), power=True))
+MOVES = (Lose(PROTOCOL), Late(PROTOCOL, (70, 130, 280)), Repeat(PROTOCOL), Kill((5,), power=True))
 AIMED = Attack(
     Adversary(("ctl", *WORKERS), (*MOVES, Freeze((110,))), 12, since=40, until=260, reach=80),
     (CALM, DECIDES[1]),
