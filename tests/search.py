@@ -13,7 +13,6 @@ import json
 import sys
 import time
 import tomllib
-import zipfile
 from dataclasses import replace
 from pathlib import Path
 
@@ -24,14 +23,12 @@ from labtools import CONCEPTS, ROOT, answers, guided_labs, independent_bugs, ind
 from marked import solution
 
 from dsviz.grading._feedback.reporter import Reporter
-from dsviz.grading._notebook.lab_versions import in_version
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import last_hidden, step_runs
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import lab_named, table
 from dsviz.grading.run import Runs, run_check
 from dsviz.grading.source import compiled, executed
-from dsviz.grading.submission import submitted
 
 REFERENCE_TIMES, OTHER_TIMES = 20, 3
 
@@ -43,16 +40,10 @@ def wrong_answers(lab):
 
 
 def correct_answers(lab):
-    """Return the correct answers by name, each with its version of the lab."""
+    """Return the correct answers by name."""
     others = [*answers("right", lab.slug), *answers("stronger", lab.slug)]
     others += independent_solutions(lab.slug)
-    found = {"reference": (lab, solution(lab).code())}
-    found |= {answer.name: (lab, answer.code()) for answer in others}
-    if lab._version1:
-        archive = zipfile.Path(CONCEPTS / lab.slug / "version1.zip", "solution.ipynb")
-        old = submitted(json.loads(archive.read_text("utf-8")), lab)
-        found["version1"] = (in_version(lab, 1), old.code())
-    return found
+    return {"reference": solution(lab).code()} | {answer.name: answer.code() for answer in others}
 
 
 def find(lab, code, seed, share=1.0):
@@ -128,17 +119,17 @@ def print_bugs(lab, asked):
 
 
 def print_alarms(lab, asked):
-    for name, (version, code) in correct_answers(lab).items():
+    for name, code in correct_answers(lab).items():
         if not _is_asked(name, asked.names):
             continue
         began, total = time.process_time(), 0
         times = asked.times or (REFERENCE_TIMES if name == "reference" else OTHER_TIMES)
         for seed in range(asked.seed, asked.seed + times):
-            made, search, recipe = find(version, code, f"{name}/{seed}", asked.share)
+            made, search, recipe = find(lab, code, f"{name}/{seed}", asked.share)
             total += made
             if search:
                 print(f"FALSE ALARM {name}, --seed {seed}, {search.name}, after {total} runs")
-                print(_shown(replayed(version, code, search, recipe)))
+                print(_shown(replayed(lab, code, search, recipe)))
                 return 1
         seconds = time.process_time() - began
         print(f"ok {name}: {total} runs, {seconds / times:.1f} s a search", flush=True)
@@ -147,11 +138,11 @@ def print_alarms(lab, asked):
 
 def print_steps(lab, asked):
     status, stepwise = 0, {"reference", *(one.name for one in independent_solutions(lab.slug))}
-    for name, (version, code) in correct_answers(lab).items():
-        for step in dict.fromkeys(check.step for check in version.checks if check.step):
-            alone = [check for check in version.checks if check.step in (None, step)]
+    for name, code in correct_answers(lab).items():
+        for step in dict.fromkeys(check.step for check in lab.checks if check.step):
+            alone = [check for check in lab.checks if check.step in (None, step)]
             if _is_asked(name, asked.names):
-                mark = failed_step(replace(version, checks=tuple(alone)), code)
+                mark = failed_step(replace(lab, checks=tuple(alone)), code)
                 if name in stepwise:
                     mark = mark or failed_check(lab, code, step)
                 if mark:

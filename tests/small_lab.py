@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 
 from dsviz.concepts.quorum import lab as quorum
-from dsviz.grading._notebook.lab_versions import with_classes_named
+from dsviz.grading.lab import with_classes_named
 from dsviz.grading.submission import Submission
 
 _NAMES = {"AbdReplica": "Replica", "AbdCoordinator": "Coordinator"}
@@ -31,7 +31,6 @@ LAB = replace(
     checks=tuple(with_classes_named(one, _NAMES) for one in quorum.LAB.checks if one.points),
     _searches=tuple(_search(one) for one in quorum.LAB._searches if not one.is_extreme),
     _guide=None,
-    _version1=None,
 )
 
 _REPLICA = """\

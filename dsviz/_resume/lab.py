@@ -12,6 +12,7 @@ from dsviz._cells.side_effects import with_side_effects
 from dsviz._cells.statements import Statement, statements
 from dsviz._resume.cells import CodeCell, Kernel, UnclearError
 from dsviz.grading._notebook.check_records import output_metadata
+from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading.lab import lab_named
 from dsviz.grading.submission import Submission, grade_id, submitted
 
@@ -27,7 +28,10 @@ def cells_in_lab(
     def choice_among(data: Iterable[dict[str, Any]]) -> Submission:
         return submitted({"metadata": metadata, "cells": list(data)}, lab)
 
-    submission = choice_among(cell.data for cell in cells)
+    try:
+        submission = choice_among(cell.data for cell in cells)
+    except Version1Error as error:
+        raise UnclearError(f"Nothing was run: {error}.", target) from None
     choice = _Choice(submission, cells)
     needed = choice.needed_by(target)
     for check in cells[target.place + 1 : target.place + 2]:

@@ -6,7 +6,7 @@ from typing import Any
 
 from dsviz.classroom.feedback import _run
 from dsviz.draw.columns import as_json
-from dsviz.grading.lab import Result, lab_named
+from dsviz.grading.lab import Result
 from dsviz.grading.submission import Submission
 
 MOST_EVENTS = 20_000  # a longer run is described in words, to keep the page small
@@ -18,9 +18,7 @@ def evidence(submission: Submission, result: Result) -> dict[str, Any]:
     for mark in result.marks:
         if mark.report is None or mark.report.rule is None or mark.trace is None:
             continue
-        # An older notebook numbers the rules differently.
-        today = lab_named(submission.lab.slug).rule(mark.verdict) if mark.verdict else None
-        rule, events = str(today.number if today else mark.report.rule), len(mark.trace.rows)
+        rule, events = str(mark.report.rule), len(mark.trace.rows)
         if rule in runs and runs[rule]["events"] <= events:
             continue
         runs[rule] = {"events": events, "report": mark.report.to_dict(), "player": ""}

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from functools import partial
 from html import escape
-from pathlib import Path
 from typing import Any
 
 from dsviz import __version__
@@ -20,7 +19,6 @@ from dsviz.grading._feedback.report import Report
 from dsviz.grading.lab import Mark, Result, _adjustment, _finding, _shows_report, sentences
 from dsviz.grading.sandbox._threads import NO_ISOLATION
 
-WIDGETS = Path(__file__).parent.parent / "widgets"
 MOST_EVENTS = 4_000  # of a counterexample that is played; larger ones are told in words
 
 _ASLEEP = "To replay this run, allow scripts on this page: in JupyterLab, click “Trust HTML” above."

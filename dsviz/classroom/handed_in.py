@@ -21,6 +21,7 @@ from dsviz.classroom.packed import CannotUnpack
 from dsviz.classroom.resubmissions import _NEEDS_REVIEW, _stamped, forget_if_changed
 from dsviz.classroom.students import NoNotebook, notebook_at, plain_name, standing_for
 from dsviz.errors import DsvizError
+from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import grade_id, notebook_of, parsed, source_of
 
@@ -31,7 +32,7 @@ def rebuilt(path: Path, master: Any) -> Any:
     """Return the notebook handed in at `path`, with the graded cells of `master`.
 
     What cannot be read becomes the master's cells without answers, after a sentence that says why.
-    Raises `NoNotebook` or `CannotUnpack` where nothing is there that could get a mark.
+    Raises `NoNotebook`, `CannotUnpack` or `Version1Error` where nothing could get a mark.
     """
     wanted = {
         cell.metadata.nbgrader.grade_id: cell
@@ -45,7 +46,7 @@ def rebuilt(path: Path, master: Any) -> Any:
         content = notebook_at(path)
         given = notebook_of(content, path)["cells"]
         chosen = parsed(content, plain_name(path)).cells
-    except (NoNotebook, CannotUnpack):
+    except (NoNotebook, CannotUnpack, Version1Error):
         raise  # nbgrader then says that this student has no mark yet
     except DsvizError as error:
         cells.append(new_markdown_cell(str(error).replace(str(path), path.name)))

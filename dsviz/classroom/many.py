@@ -25,14 +25,13 @@ from threading import Thread
 from typing import Any
 
 from dsviz.classroom.feedback import page
-from dsviz.classroom.packed import SKIP as SKIP
 from dsviz.classroom.packed import CannotUnpack
 from dsviz.classroom.spreadsheet import as_text
 from dsviz.classroom.students import NoNotebook, handed_in, notebook_at, plain_name
 from dsviz.classroom.work import Task, graded, not_graded
 from dsviz.errors import DsvizError
 from dsviz.grading._fingerprint import fingerprint
-from dsviz.grading._notebook.lab_versions import version_of
+from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading.lab import Mark, Result, all_labs
 from dsviz.grading.sandbox import cpu
 from dsviz.grading.submission import parsed
@@ -59,16 +58,17 @@ def task_of(
     try:
         content = notebook_at(path)
         submission = parsed(content, named)
+    except Version1Error as error:
+        about = {"student": student, "file": file, "lab": error.lab}
+        return about | not_graded(str(error)), _key(content, student, str(error))
     except DsvizError as error:
         said = str(error).replace(str(path), file).replace(str(named), file)
         none = isinstance(error, (NoNotebook, CannotUnpack))
         lab = "" if none else _lab_by_name(named)
         return _refused(student, file, lab, said), _key(content, student, said)
     seeds = variant(submission.lab, secret, student).hidden_seeds if secret else None
-    slug, written, version = submission.lab.slug, submission.written, version_of(submission.lab)
-    task = Task(
-        student, file, slug, submission.cells, submission.notes, seeds, written, version, thorough
-    )
+    slug, written = submission.lab.slug, submission.written
+    task = Task(student, file, slug, submission.cells, submission.notes, seeds, written, thorough)
     kind = "thorough" if thorough else "with evidence"
     return task, _key(content, slug, student, fingerprint(), secret or "", kind)
 

@@ -34,6 +34,7 @@ from dsviz.classroom.handed_in import SubmissionExporter
 from dsviz.classroom.resubmissions import _NEEDS_REVIEW, ReleaseFeedback
 from dsviz.classroom.students import standing_for, submission_at
 from dsviz.errors import DsvizError
+from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Lab, Mark, Result, table
@@ -55,6 +56,8 @@ class JudgeExecute(NbGraderPreprocessor):
         about = resources["nbgrader"]
         try:
             handed_in = self._handed_in(about)
+        except Version1Error:
+            raise  # nbgrader then says that this student has no mark yet
         except DsvizError as error:
             return self._filled(nb, None, [], f"{error}."), resources
         if self.secret:
@@ -91,6 +94,8 @@ class JudgeExecute(NbGraderPreprocessor):
         for file in standing_for(path):
             try:
                 submission = submission_at(file)
+            except Version1Error:
+                raise
             except DsvizError as error:
                 raise DsvizError(str(error).replace(str(file), file.name)) from None
             if submission.lab.slug != about["assignment"]:

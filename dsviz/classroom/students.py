@@ -13,6 +13,7 @@ from pathlib import Path
 from dsviz.classroom.packed import beneath, content_at, files_below, is_zip, size_at
 from dsviz.classroom.platforms import Submitter, owners
 from dsviz.errors import DsvizError
+from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import MAX_BYTES, Submission, parsed, read_submission
 from dsviz.texts import decoded, encoding_of
@@ -136,6 +137,8 @@ def submission_at(path: Path) -> Submission:
     except DsvizError:
         try:
             return parsed(notebook_at(path), plain_name(path))
+        except Version1Error as error:
+            raise error from None
         except DsvizError:
             pass
         raise
@@ -160,6 +163,8 @@ def lab_at(path: Path) -> str:
     """Return the lab that a notebook is of, by what it says or else by its name; "" if unknown."""
     try:
         return parsed(notebook_at(path), plain_name(path)).lab.slug
+    except Version1Error as error:
+        return error.lab
     except DsvizError:
         named = (plain_name(path).stem, *path.parts)
         return next((slug for slug in all_labs() if slug in named), "")

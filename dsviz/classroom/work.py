@@ -12,7 +12,6 @@ from typing import Any
 from dsviz.classroom.evidence import evidence
 from dsviz.classroom.feedback import page
 from dsviz.errors import DsvizError
-from dsviz.grading._notebook.lab_versions import in_version
 from dsviz.grading._notebook.python_version import Written
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
@@ -32,13 +31,11 @@ class Task:
     notes: tuple[str, ...]
     seeds: tuple[int, ...] | None = None
     written: Written = field(default_factory=Written)
-    version: int | None = None  # of the lab
     thorough: bool = False
 
     def submission(self) -> Submission:
         """Return what the judge gets."""
         lab = lab_named(self.lab)
-        lab = in_version(lab, self.version) if self.version else lab
         if self.seeds is not None:
             lab = dataclasses.replace(lab, hidden_seeds=self.seeds)
         lab = thorough_lab(lab) if self.thorough else lab

@@ -33,7 +33,7 @@ def from_notebook(path: Path) -> System:
     submission = read_submission(path)
     lab = submission.lab
     if lab._guide is None:
-        raise DsvizError(f"{path} is an older lab notebook; copy its classes into a Python file")
+        raise DsvizError(f"{path} is a lab without steps; copy its classes into a Python file")
     try:
         classes = executed(compiled(submission.code()))
     except (SyntaxError, ValueError) as error:

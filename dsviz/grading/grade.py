@@ -98,7 +98,7 @@ def _refuse_if_our_bug(lab: Lab, mark: Mark) -> None:
     case = mark.counterexample
     if case is None or not packed.has_solution(lab.slug):
         return
-    reference = executed(compiled(packed.read(packed.place(lab.slug).parent / lab._archive)))
+    reference = executed(compiled(packed.read(packed.place(lab.slug))))
     classes = {name: reference[name] for name in lab.classes if name in reference}
     trace, _ = bounded(with_classes(case.scenario, classes), case.seed)
     try:

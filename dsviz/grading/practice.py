@@ -16,7 +16,7 @@ from dsviz.grading._in_kernel.dry_run import objection
 from dsviz.grading._in_kernel.given_code import update_given_code
 from dsviz.grading._in_kernel.shared_state import SharedState
 from dsviz.grading._in_kernel.step_classes import with_lab_names
-from dsviz.grading._notebook.lab_versions import class_names, for_classes
+from dsviz.grading._notebook.lab_versions import Version1Error, names_in, require_current
 from dsviz.grading.grade import Progress, mark_answers
 from dsviz.grading.lab import Check, Lab, Mark, all_labs, lab_named, table
 from dsviz.grading.run import Runs, run_check
@@ -53,6 +53,9 @@ def check(
         if warning := shared.warning():
             print(warning, end="\n\n")
         refused = _refused(chosen, work, step, marks, cells)
+    except Version1Error as error:  # no further work would help
+        _say(f"not graded: {error}.", False)
+        return None
     except DsvizError as error:
         _say(f"not yet: {error}", False)
         return None
@@ -107,17 +110,20 @@ def _say(text: str, passed: bool) -> None:
 
 
 def _lab(slug: str | None, work: tuple[Any, ...], cells: Sequence[Mapping[str, Any]] | None) -> Lab:
-    """Return the lab meant, in their version: named, or the only one that asks for the classes."""
+    """Return the lab meant: named, or the only one that asks for the classes."""
     classes = [item for item in work if isinstance(item, type)]
     known = {base.__name__ for cls in classes for base in cls.__mro__}
-    known = known or {name for cell in cells or () for name in class_names(source_of(dict(cell)))}
+    known |= names_in(source_of(dict(cell)) for cell in cells or ())
     known |= {key for item in work if isinstance(item, dict) for key in item}
-    if slug is not None:
-        return for_classes(lab_named(slug), known)
+    lab = _lab_asking_for(classes) if slug is None else lab_named(slug)
+    require_current(lab, known, {})
+    return lab
+
+
+def _lab_asking_for(classes: Sequence[type]) -> Lab:
     names = {cls.__name__ for cls in classes}
-    labs = (for_classes(lab, known) for lab in all_labs().values())
-    fitting = [lab for lab in labs if names and names <= set(lab.classes)]
-    # Only notebooks of version 1 leave the lab out, and newer labs may use the same names.
+    fitting = [lab for lab in all_labs().values() if names and names <= set(lab.classes)]
+    # The checks of a lab with steps always name it.
     fitting = [lab for lab in fitting if lab._guide is None] or fitting
     if len(fitting) != 1:
         raise DsvizError(

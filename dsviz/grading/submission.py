@@ -23,7 +23,7 @@ from dsviz.grading._notebook.cell import Cell
 from dsviz.grading._notebook.check_records import checked_cells
 from dsviz.grading._notebook.extraction import gathered
 from dsviz.grading._notebook.json_errors import cause
-from dsviz.grading._notebook.lab_versions import class_names, for_classes, in_version
+from dsviz.grading._notebook.lab_versions import is_version1, names_in, require_current
 from dsviz.grading._notebook.other_answers import OtherAnswer, other_answers
 from dsviz.grading._notebook.python_version import Written, version_of
 from dsviz.grading._notebook.released_given import GivenCell
@@ -88,8 +88,11 @@ def parsed(content: bytes, path: Path) -> Submission:
 
 
 def submitted(notebook: dict[str, Any], lab: Lab) -> Submission:
-    """Read a notebook of a lab from its data, as `notebook_of` returns it."""
-    lab = _in_its_version(notebook, lab)
+    """Read a notebook of a lab from its data, as `notebook_of` returns it.
+
+    Raises DsvizError if it is for another version of the lab, such as `Version1Error`.
+    """
+    require_current(lab, _names(notebook), _about(notebook))
     cells, notes = _code_cells(notebook, lab)
     named = {cell.grade_id for cell in cells}
     for name in dict.fromkeys(lab.classes.values()):
@@ -126,13 +129,18 @@ def submitted(notebook: dict[str, Any], lab: Lab) -> Submission:
     )
 
 
-def _in_its_version(notebook: dict[str, Any], lab: Lab) -> Lab:
-    """Return the lab in the version that a notebook records, or else that its classes show."""
-    version = _dict(_dict(notebook.get("metadata")).get("dsviz")).get("version")
-    if version is not None:
-        lab = in_version(lab, version)
+def is_of_version1(notebook: dict[str, Any], lab: Lab) -> bool:
+    """Whether a notebook is for version 1 of a lab that now has steps, and so gets no grade."""
+    return is_version1(lab, _names(notebook), _about(notebook))
+
+
+def _about(notebook: dict[str, Any]) -> dict[str, Any]:
+    return _dict(_dict(notebook.get("metadata")).get("dsviz"))
+
+
+def _names(notebook: dict[str, Any]) -> set[str]:
     code = (source_of(cell) for cell in notebook["cells"] if cell.get("cell_type") == "code")
-    return for_classes(lab, {name for source in code for name in class_names(source)})
+    return names_in(code)
 
 
 def _code_cells(notebook: dict[str, Any], lab: Lab) -> tuple[list[Cell], list[str]]:
@@ -332,7 +340,7 @@ _NONBLOCK = getattr(os, "O_NONBLOCK", 0)  # opening a pipe must not wait for a w
 
 def _lab_of(notebook: dict[str, Any], path: Path) -> Lab:
     """Return the lab that a notebook says it is, in its metadata, by its name or in its cells."""
-    about = _dict(_dict(notebook.get("metadata")).get("dsviz")).get("lab")
+    about = _about(notebook).get("lab")
     if isinstance(about, str):
         return lab_named(about)
     code = "\n".join(source_of(c) for c in notebook["cells"] if c.get("cell_type") == "code")

@@ -17,7 +17,7 @@ from dsviz.grading.kit import _questions, packed
 from dsviz.grading.lab import Lab, all_labs
 from dsviz.student_package.declarations import sealed_sources
 
-LEFT_OUT = ("notebooks", "withdrawn/_mover.py")  # these have solutions in them
+LEFT_OUT = ("notebooks",)  # it has the solutions
 # Anything else could be a backup, a patch or an archive with answers in it.
 KNOWN_SUFFIXES = (".py", ".js", ".css", ".html", ".j2", ".json", ".jsonl", ".toml", ".txt")
 # What only a lab's questions.toml and steps.toml may have.
@@ -34,9 +34,7 @@ def student_files(hints: int = 2, solutions: bool = False) -> dict[str, bytes]:
     folders = {locations.folder_of(lab.slug).resolve(): lab for lab in labs}
     files = {}
     for path in _package_files():
-        if path.match("withdrawn/_labs/*.zip") or path.name == "cells-1.zip":
-            files[_name(path)] = _given_only(path)
-        elif path.parent in folders and path.name == "cells.zip":
+        if path.parent in folders and path.name == "cells.zip":
             whole = solutions and folders[path.parent]._guide is not None
             files[_name(path)] = path.read_bytes() if whole else _given_only(path)
         elif path.parent.match(_steps.DEBRIEF):
@@ -53,8 +51,8 @@ def student_files(hints: int = 2, solutions: bool = False) -> dict[str, bytes]:
             )
     for lab in labs:
         folder = locations.folder_of(lab.slug).resolve()
-        homes = (f"{_name(folder)}/", f"dsviz/withdrawn/_labs/{folder.name}.py")
-        own = (name for name in files if name.startswith(homes) and name.endswith(".py"))
+        home = f"{_name(folder)}/"
+        own = (name for name in files if name.startswith(home) and name.endswith(".py"))
         rewritten = sealed_sources(lab, {name: files[name].decode() for name in own})
         files |= {name: source.encode() for name, source in rewritten.items()}
     version = f'__version__ = "{__version__}'.encode()

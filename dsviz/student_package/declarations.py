@@ -17,7 +17,6 @@ from itertools import chain
 
 from dsviz.content._installation import PACKAGE
 from dsviz.errors import DsvizError, listed
-from dsviz.grading._notebook.lab_versions import questions_of_all_versions
 from dsviz.grading.kit._questions import read_questions
 from dsviz.grading.lab import Lab
 from dsviz.student_package.sealing import FORMS, sealed
@@ -41,7 +40,7 @@ def sealed_sources(lab: Lab, sources: Mapping[str, str]) -> dict[str, str]:
     calls = {name: found for name, tree in trees.items() if (found := _calls(tree))}
     names = {call: _names(lab, file, call) for file, found in calls.items() for call in found}
     declared = Counter(chain.from_iterable(names.values()))
-    questions = questions_of_all_versions(lab)
+    questions = [question for group in lab.questions for question in group.items]
     asked = Counter(question.name for question in questions)
     replacements = {}
     for question in questions:

@@ -6,11 +6,10 @@ import os
 import re
 import subprocess
 import sys
-import zipfile
 from html import unescape
 
 import pytest
-from labtools import ROOT, notebook, written
+from labtools import ROOT, notebook, released_lab, written
 
 from dsviz.classroom.many import grade_folder, local, notebooks
 
@@ -18,7 +17,7 @@ SLUG = "04-quorum"
 pytestmark = pytest.mark.slow
 
 
-def command(folder, *words, seconds=280):
+def command(folder, *words, seconds=280, status=0):
     """Run a command as a person would, and return what it said."""
     run = subprocess.run(
         [sys.executable, "-m", *words],
@@ -29,7 +28,7 @@ def command(folder, *words, seconds=280):
         timeout=seconds,
         check=False,
     )
-    assert run.returncode == 0, run.stdout + run.stderr
+    assert run.returncode == status, run.stdout + run.stderr
     return run.stdout + run.stderr
 
 
@@ -97,13 +96,13 @@ def test_from_an_empty_folder_to_exported_marks(tmp_path):
     }
 
 
-def autograded(tmp_path, slug, **more):
-    """Return the scores of the solution (bob), the blank lab (cleo), and `more` notebooks."""
+def autograded(tmp_path, slug):
+    """Return the scores of the solution (bob) and the blank lab (cleo)."""
     course = tmp_path / "fall"
     command(tmp_path, "dsviz", "classroom", "fall")
     command(course, "nbgrader", "generate_assignment", slug)
     new, blank = (ROOT / folder / slug / f"{slug}.ipynb" for folder in ("solutions", "labs"))
-    for student, file in {"bob": new, "cleo": blank, **more}.items():
+    for student, file in {"bob": new, "cleo": blank}.items():
         (course / "submitted" / student / slug).mkdir(parents=True)
         (course / "submitted" / student / slug / f"{slug}.ipynb").write_bytes(file.read_bytes())
     assert "There was an error" not in command(course, "nbgrader", "autograde", slug)
@@ -112,9 +111,22 @@ def autograded(tmp_path, slug, **more):
         return {line["student_id"]: float(line["raw_score"]) for line in csv.DictReader(file)}
 
 
-def test_old_and_new_notebooks_of_a_lab_are_graded_together(tmp_path):
-    old = zipfile.Path(ROOT / "tests/concepts/05-idempotence/version1.zip", "solution.ipynb")
-    assert autograded(tmp_path, "05-idempotence", ada=old) == {"ada": 10, "bob": 10, "cleo": 0}
+@pytest.mark.parametrize("beside", [(), ("05-idempotence-blank.ipynb",)], ids=["alone", "second"])
+def test_a_notebook_of_version_1_is_not_graded_and_the_others_are(tmp_path, beside):
+    slug, course = "05-idempotence", tmp_path / "fall"
+    command(tmp_path, "dsviz", "classroom", "fall")
+    command(course, "nbgrader", "generate_assignment", slug)
+    ada, bob = (course / "submitted" / student / slug for student in ("ada", "bob"))
+    for folder, made in ((ada, released_lab(1)), (bob, notebook(slug, {}))):
+        folder.mkdir(parents=True)
+        written(folder, made)
+    for name in beside:
+        written(ada, notebook(slug, {}), name)
+    said = command(course, "nbgrader", "autograde", slug, status=1)
+    assert "There was an error processing assignment" in said
+    assert "commit 75bfdb57" in said
+    graded = course.glob(f"autograded/*/{slug}/*.ipynb")
+    assert [path.parent.parent.name for path in graded] == ["bob"]
 
 
 @pytest.mark.slow

@@ -174,18 +174,13 @@ ELSEWHERE = {
     ("03-failover", "open"): ("dives/_parts/failover/nodes.py",),
     ("09-event-sourcing", "confirm"): ("dives/_parts/event_sourcing/nodes.py",),
     ("14-topic-partitioning", "metadata"): ("notebooks/course/04-quorum.ipynb",),
-    ("16-consumer-groups", "persist"): (
-        "dives/_parts/consumer_groups/nodes.py",
-        "withdrawn/concepts/consumer_groups/cluster.py",
-        "withdrawn/concepts/exactly_once/zombie_consumer.py",
-    ),
+    ("16-consumer-groups", "persist"): ("dives/_parts/consumer_groups/nodes.py",),
     ("18-write-ahead-log", "group"): ("concepts/write_ahead_log/cluster.py",),
     ("18-write-ahead-log", "redo-point"): ("concepts/write_ahead_log/cluster.py",),
     ("20-database-sharding", "map"): ("concepts/database_sharding/cluster.py",),
     ("20-database-sharding", "put"): ("concepts/database_sharding/cluster.py",),
     ("20-database-sharding", "poll"): (
         "concepts/checkpointing/cells.zip/given",
-        "withdrawn/_labs/checkpointing.zip/given",
         "notebooks/labs/02-checkpointing/02-checkpointing.ipynb",
     ),
     ("23-caching", "expire"): ("notebooks/course/23-caching.ipynb",),
@@ -199,7 +194,6 @@ ELSEWHERE = {
         "notebooks/course/08-leader-follower-replication.ipynb",
         "dives/message_log/truncation.py",
     ),
-    ("C-ordering-service", "checkpoint"): ("withdrawn/concepts/cqrs/nodes.py",),
 }
 # The capstone starts from a working Raft, which lacks lab 11's steps for retries and reads.
 CAPSTONE = "dsviz/notebooks/labs/F-your-own-etcd/F-your-own-etcd.ipynb"
@@ -216,9 +210,9 @@ TAUGHT = {
 
 
 def origin_of(name):
-    """Return the lesson's notebook for a copy of its code, today's or an earlier release's."""
+    """Return the lesson's notebook for a copy of its code."""
     path = Path(name)
-    if path.name not in ("system.py", "players.toml"):
+    if path.name != "system.py":
         return name
     (slug,) = (slug for slug in LABS if name_of(slug) == path.parent.name)
     return f"dsviz/notebooks/course/{slug}.ipynb"
@@ -232,17 +226,6 @@ def test_no_file_has_the_code_of_a_solution(student):
 def test_the_search_finds_every_solution_in_the_full_package(full, place):
     found = {(slug, cell) for slug, cell, name in copies(full) if place in name}
     assert found == set(solution_cells())
-
-
-def test_the_search_finds_the_solution_in_the_withdrawn_file_that_is_left_out():
-    found = copies({"mover": (ROOT / "dsviz/withdrawn/_mover.py").read_text(encoding="utf-8")})
-    assert ("20-database-sharding", "move", "mover") in found
-
-
-def test_old_solutions_are_left_out_too(student):
-    archived = [name for name in student if re.search(r"/_labs/\w+\.zip/", name)]
-    assert archived
-    assert {name.rpartition("/")[2] for name in archived} == {"given"}
 
 
 def test_a_step_keeps_two_hints_and_opens_with_the_recorded_run(site, student):
@@ -356,10 +339,6 @@ def test_a_site_for_a_class_has_no_more_than_the_student_package(tmp_path, labs)
     assert {place[:2] for place in copies(texts)} <= {place[:2] for place in TAUGHT}
     assert answers_in(texts) == set()
     assert not [name for name in texts if "/debrief/" in name]
-    # Saved addresses open the models of earlier releases.
-    withdrawn = set(re.findall(r"withdrawn/([^/\n]+)", "\n".join(texts)))
-    assert {"__init__.py", "concepts", "dives"} <= withdrawn
-    assert "_mover.py" not in withdrawn
     assert {name.rpartition("/")[2] for name in texts if re.search("/cells.*zip/", name)} == {
         "given"
     }
@@ -453,24 +432,6 @@ def test_wrong_code_gets_a_report_without_a_comparison_to_the_solution(site):
     assert "Failed: " in said
     assert "Code that breaks a rule cannot pass" in said
     assert "replaced by a correct one" not in said
-
-
-def test_every_released_name_works_except_a_class_that_is_a_solution(site):
-    program = """
-sys.path.append(GIVEN)
-from test_offered import RELEASES, broken, recorded
-for release in RELEASES:
-    # A package without solutions has never had the debriefs, which solve the design problems.
-    promised = {name: one for name, one in recorded(release).items() if ".lab.debrief" not in name}
-    for name in {"dsviz.concepts.database_sharding.lab", "dsviz.withdrawn.database_sharding"}:
-        promised[name] = [one for one in promised.get(name, ()) if not one.startswith("Moves")]
-    assert not (found := broken(promised)), found
-try:
-    from dsviz.concepts.database_sharding.lab import Moves
-except dsviz.DsvizError as error:
-    print(error)
-"""
-    assert "Moves needs the full package" in printed(site, program, str(ROOT / "tests"))
 
 
 def test_a_lesson_runs(site):
@@ -587,7 +548,7 @@ def test_an_installed_full_package_builds_the_same_wheel(student, tmp_path):
     everything = dict(texts_of("", whole.read_bytes()))
     kept = {name.replace("+student", "") for name in built}
     left_out = (
-        "/solutions/|/debrief/|(cells|_labs/[a-z_]+).zip/|/withdrawn/_mover.py"
+        "/solutions/|/debrief/|cells.zip/"
         r"|/lab/questions\.toml$"
         r"|/interview-cards\."  # exported by a game, if the notebooks have been run in this folder
     )

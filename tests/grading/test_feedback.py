@@ -3,10 +3,9 @@
 import dataclasses
 import json
 import re
-import zipfile
 
 import pytest
-from labtools import CONCEPTS, ROOT, independent_bugs
+from labtools import ROOT, independent_bugs
 from marked import blamed, result, solution
 
 from dsviz.classroom.feedback import page
@@ -14,7 +13,6 @@ from dsviz.commands.grade import as_text
 from dsviz.grading._checking.scoring import scored
 from dsviz.grading._diagnosis.blame import Blame, in_this_process
 from dsviz.grading._feedback.reporter import Reporter
-from dsviz.grading._notebook.lab_versions import in_version
 from dsviz.grading.grade import grade
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Mark, Result, all_labs, lab_named
@@ -100,17 +98,6 @@ def test_a_method_whose_replacement_tolerates_a_partners_fault_is_not_named(slug
 )
 def test_an_isolated_method_is_named_alone(slug, name, method):
     assert first_blamed(slug, name) == [method]
-
-
-def test_a_notebook_finds_the_cause_when_a_step_has_the_name_of_the_failed_check():
-    lab = in_version(lab_named("17-exactly-once"), 1)
-    stored = zipfile.Path(CONCEPTS / lab.slug / "version1.zip", "answers.json").read_text("utf-8")
-    bug = Submission(lab, json.loads(stored)["bug/seen_is_not_restored"]["cells"])
-    step, check = (check for check in lab.checks if check.name == "readers see what counts")
-    assert step.step
-    assert not check.step
-    mark = run_check(lab, check, executed(compiled(bug.code())), False)
-    assert blamed(mark.report.cause) == ["Log"]
 
 
 @pytest.mark.parametrize(

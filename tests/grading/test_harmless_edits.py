@@ -3,11 +3,11 @@
 import ast
 import json
 import sys
-import zipfile
+from copy import deepcopy
 
 import lab_work
 import pytest
-from labtools import ROOT
+from labtools import ROOT, released_lab, with_released_given
 from marked import _marked, told
 
 from dsviz._cells.magics import python_of
@@ -53,11 +53,6 @@ def edited(slug, notebook=None):
     return notebook
 
 
-def released(release, slug):
-    archive = zipfile.Path(ROOT / "tests" / "released" / f"notebooks-{release}.zip")
-    return json.loads((archive / f"solutions/{slug}/{slug}.ipynb").read_text(encoding="utf-8"))
-
-
 @pytest.fixture
 def opened(monkeypatch, tmp_path):
     def opened(slug, notebook):
@@ -93,35 +88,19 @@ class _Browser:
     platform, stdlib_module_names = "emscripten", sys.stdlib_module_names
 
 
-@pytest.mark.parametrize(
-    "release",
-    [
-        "9be3350",
-        "d798838",
-        "13901e9",
-        "b866c33c",
-        "62c91224",
-        "ab59f6c4",
-        "8300e5bd",
-        "748643d1",
-        "fc513375",
-        "c7889839",
-    ],
-)
-def test_an_old_given_cell_is_recognized_in_any_layout(release):
-    archive = zipfile.Path(ROOT / "tests" / "released" / f"notebooks-{release}.zip", "solutions/")
-    for slug in (folder.name for folder in archive.iterdir()):
-        notebook = released(release, slug)
-        before = submitted(notebook, LABS[slug])
-        for cell in (cell for cell in notebook["cells"] if cell.get("id") == "given"):
-            cell["source"] = reformatted(source_of(cell))
-        after = submitted(notebook, LABS[slug])
-        assert (after.cells, after.notes) == (before.cells, before.notes), slug
+@pytest.mark.parametrize("notebook", [released_lab(2), with_released_given()], ids=["00", "19"])
+def test_an_old_given_cell_is_recognized_in_any_layout(notebook):
+    lab, notebook = LABS[notebook["metadata"]["dsviz"]["lab"]], deepcopy(notebook)
+    before = submitted(notebook, lab)
+    [given] = [cell for cell in notebook["cells"] if cell["id"] == "given"]
+    given["source"] = reformatted(source_of(given))
+    after = submitted(notebook, lab)
+    assert (after.cells, after.notes) == (before.cells, before.notes)
 
 
 def test_a_bug_in_old_given_code_costs_nothing_in_the_grade_or_the_notebook(opened):
     slug = "19-log-based-storage"
-    notebook = edited(slug, released("13901e9", slug))
+    notebook = edited(slug, with_released_given())
     assert grade(submitted(notebook, LABS[slug])).points == 10
     work = opened(slug, notebook)
     work.passes(*work.answers, "search")

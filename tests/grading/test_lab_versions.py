@@ -1,200 +1,199 @@
-"""Notebooks of a lab's first version get the points that they got, beside those of today's.
+"""Stored lab notebooks and results: versions 2 and 3 are graded, and version 1 says why it is not.
 
-``version1.zip`` has the solution that was released at 5eb8cae, and the lab's sample answers with
-the points of each check from before the lab was converted.
+The samples in ``tests/released`` were saved by 5eb8cae, d798838 and 75bfdb57, and the result by
+e4beee7. ``tests/classroom/test_nbgrader.py`` has the route through nbgrader.
 """
 
-import dataclasses
+import csv
 import json
-import tomllib
 import zipfile
 
+import lab_work
 import pytest
-from labtools import CONCEPTS, ROOT, written
-from marked import FEW, _marked
+from labtools import RELEASED, ROOT, notebook, released_lab, written
+from marked import _marked, told
 
-from dsviz.classroom.many import grade_folder, local, notebooks
+from dsviz import Node
+from dsviz._resume import plan
+from dsviz.classroom.many import results_name
+from dsviz.commands.cli import main
 from dsviz.errors import DsvizError
-from dsviz.grading._notebook.lab_versions import in_version, version_of
-from dsviz.grading.grade import grade, mark_questions
-from dsviz.grading.lab import all_labs, table
-from dsviz.grading.practice import check
-from dsviz.grading.source import compiled, executed
-from dsviz.grading.submission import Submission, read_submission, submitted
-from dsviz.trace._message import Message
-from dsviz.withdrawn._old_messages import Renamed, in_new_names
+from dsviz.grading._notebook.lab_versions import VERSION1_NAMES, Version1Error
+from dsviz.grading.lab import all_labs
+from dsviz.grading.practice import NotPassedError, check
+from dsviz.grading.submission import is_of_version1, source_of, submitted
 
-LABS = {slug: lab for slug, lab in all_labs().items() if lab._version1}
-every_lab = pytest.mark.parametrize("lab", LABS.values(), ids=list(LABS))
-
-
-def stored(lab, name):
-    return json.loads(zipfile.Path(CONCEPTS / lab.slug / "version1.zip", name).read_text("utf-8"))
+LABS = all_labs()
+OLD, FIRST = "05-idempotence", "00-your-first-node"
+REASON = (
+    f"this notebook is for version 1 of lab {OLD}, whose steps and classes have changed since, "
+    "so this release cannot grade it, but commit 75bfdb57 of dsviz can"
+)
+every_lab = pytest.mark.parametrize("slug", VERSION1_NAMES)
 
 
-def todays(lab):
-    return json.loads((ROOT / "solutions" / lab.slug / f"{lab.slug}.ipynb").read_text("utf-8"))
-
-
-def stripped(notebook):
-    cells = [{"cell_type": c["cell_type"], "source": c["source"]} for c in notebook["cells"]]
+def stripped(made):
+    cells = [{"cell_type": one["cell_type"], "source": one["source"]} for one in made["cells"]]
     return {"cells": cells, "nbformat": 4, "metadata": {}}
 
 
-def points(lab, name, answer):
-    old = in_version(lab, 1)
-    if name.startswith("wrong/"):
-        old = dataclasses.replace(old, hidden_seeds=old.hidden_seeds[:FEW])
-    return [mark.points for mark in _marked(Submission(old, answer["cells"]), brief=True).marks]
+def old_classes(slug):
+    names = filter(str.isidentifier, VERSION1_NAMES[slug])
+    return [{"cell_type": "code", "source": f"class {name}(Node): ..."} for name in names]
 
 
-def test_every_released_lab_that_was_converted_has_its_old_names():
-    stepwise = {slug for slug, lab in all_labs().items() if lab._guide}
-    archive = zipfile.Path(ROOT / "tests" / "released" / "notebooks-9be3350.zip", "labs/")
-    assert stepwise & {folder.name for folder in archive.iterdir()} <= set(LABS)
+@pytest.fixture(params=["with metadata", "without metadata"])
+def old(request):
+    return released_lab(1) if request.param == "with metadata" else stripped(released_lab(1))
 
 
-@every_lab
-def test_the_released_solution_gets_every_point(lab):
-    found = _marked(submitted(stored(lab, "solution.ipynb"), lab))
-    assert found.points == 10, table(found.marks)
+@pytest.fixture
+def opened(monkeypatch, tmp_path):
+    def opened(slug, made=None):
+        work = lab_work.Work(monkeypatch, slug, made)
+        work.restart()
+        return work
 
-
-#: The releases with labs of version 2, and the labs that CI grades.
-QUICK = {
-    "13901e9": ("07",),
-    "b866c33c": ("00",),
-    "62c91224": (),
-    "ab59f6c4": (),
-    "8300e5bd": (),
-    "748643d1": (),
-    "fc513375": (),
-    "c7889839": (),
-}
-SOLUTIONS = {
-    one: zipfile.Path(ROOT / "tests" / "released" / f"notebooks-{one}.zip", "solutions/")
-    for one in QUICK
-}
-
-
-@pytest.mark.parametrize(
-    ("release", "slug"),
-    [
-        pytest.param(one, lab.name, marks=() if lab.name.startswith(quick) else pytest.mark.slow)
-        for one, quick in QUICK.items()
-        for lab in SOLUTIONS[one].iterdir()
-    ],
-)
-def test_a_released_solution_of_version_2_gets_every_point(release, slug):
-    notebook = json.loads((SOLUTIONS[release] / slug / f"{slug}.ipynb").read_bytes())
-    found = _marked(submitted(notebook, all_labs()[slug]))
-    assert found.points == 10, table(found.marks)
+    with lab_work.isolated(monkeypatch, tmp_path):
+        yield opened
 
 
 @every_lab
-def test_the_checks_of_the_released_steps_pass(lab, capsys):
-    notebook = stored(lab, "solution.ipynb")
-    names = executed(compiled(submitted(notebook, lab).code())) | {"check": check}
-    calls = [
-        source for cell in notebook["cells"] if 'step="' in (source := "".join(cell["source"]))
-    ]
-    assert calls
-    for call in calls:
-        exec(call, names)
-        lines = capsys.readouterr().out.splitlines()
-        assert lines
-        assert all("Passed " in line for line in lines), lines
+@pytest.mark.parametrize("about", [None, {}, {"version": 1}, {"version": 2}], ids=str)
+def test_version_1_is_recognized_by_its_classes(slug, about):
+    metadata = {} if about is None else {"dsviz": {"lab": slug, **about}}
+    with pytest.raises(Version1Error, match=f"version 1 of lab {slug}"):
+        submitted({"cells": old_classes(slug), "metadata": metadata}, LABS[slug])
+
+
+def test_version_1_is_recognized_without_its_given_cell_and_with_a_helper_of_a_new_name():
+    made = released_lab(1)
+    made["cells"] = [cell for cell in made["cells"] if cell["id"] not in ("given", "app")]
+    made["cells"].append({"cell_type": "code", "source": f"class {min(LABS[OLD].classes)}: ..."})
+    assert is_of_version1(made, LABS[OLD])
 
 
 @every_lab
-def test_an_old_wrong_answer_gets_the_points_that_it_got(lab):
-    name, answer = next(iter(stored(lab, "answers.json").items()))
-    assert sum(answer["points"]) < 7
-    assert points(lab, name, answer) == answer["points"]
+@pytest.mark.parametrize("folder", ["labs", "solutions"])
+def test_todays_notebook_is_not_mistaken_for_version_1(slug, folder):
+    made = json.loads((ROOT / folder / slug / f"{slug}.ipynb").read_bytes())
+    set_up = [cell for cell in made["cells"] if "open_lab(" in source_of(cell)]
+    others = [cell for cell in made["cells"] if cell not in set_up]
+    for metadata in (made["metadata"], {"dsviz": {"lab": slug}}, {}):
+        for cells in (made["cells"], set_up, others):
+            for helpers in ([], old_classes(slug)):
+                edited = {"cells": [*cells, *helpers], "metadata": metadata}
+                assert not is_of_version1(edited, LABS[slug])
 
 
-@pytest.mark.slow
-@every_lab
-def test_all_old_answers_get_the_points_that_they_got(lab):
-    answers = stored(lab, "answers.json")
-    found = {name: points(lab, name, answer) for name, answer in answers.items()}
-    expected = {name: answer["points"] for name, answer in answers.items()}
-    changed = tomllib.loads((ROOT / "tests/grading/version1_points.toml").read_text("utf-8"))
-    for name, now in changed.get(lab.slug, {}).items():
-        assert sum(expected[name]) < sum(now) < 7
-        expected[name] = now
-    assert found == expected
-
-
-def test_lab_15s_old_given_code_reports_no_work_from_before_a_restart():
-    lab = LABS["15-offset-management"]
-    notebook = stored(lab, "solution.ipynb")
-    cells = stored(lab, "answers.json")["right/a_list_of_all"]["cells"]
-    for cell in notebook["cells"]:
-        cell["source"] = cells.get(cell["id"], cell["source"])
-    found = _marked(submitted(notebook, lab))
-    assert found.points == 10, table(found.marks)
-
-
-@every_lab
-def test_the_version_is_recognized_without_metadata(lab):
-    for version, notebook in enumerate((stored(lab, "solution.ipynb"), todays(lab)), 1):
-        whole, bare = submitted(notebook, lab), submitted(stripped(notebook), lab)
-        assert version_of(whole.lab) == version_of(bare.lab) == version
-        assert bare.code() == whole.code()
-
-
-def test_each_version_is_asked_its_own_questions(capsys):
-    old = {"seconds between checkpoints": 120, "seconds to catch up": 24}
-    new = {"average delay": 53, "longest interval": 100}
-    for answers in (old, new):
-        check(answers, lab="02-checkpointing")
-        assert "All answers are correct" in capsys.readouterr().out
-    lab = LABS["02-checkpointing"]
-    notebook = todays(lab)
-    (cell,) = (cell for cell in notebook["cells"] if cell["id"] == "numbers")
-    cell["source"] = f"NUMBERS = {old}"
-    assert mark_questions(lab, lab.questions[0], submitted(notebook, lab)).points == 0
-
-
-def test_a_class_can_hand_in_both_versions(tmp_path):
-    lab, root = LABS["05-idempotence"], tmp_path / "submitted"
-    root.mkdir()
-    written(root, stripped(stored(lab, "solution.ipynb")), "ada.ipynb")
-    written(root, todays(lab), "bob.ipynb")
-    with local(1) as executor:
-        rows = grade_folder(notebooks(root), root, tmp_path / "graded", executor, "s" * 16)
-    assert {row["student"]: row["points"] for row in rows} == {"ada": 10, "bob": 10}
+def test_a_lab_that_always_had_steps_has_no_version_1():
+    made = {"cells": [], "metadata": {"dsviz": {"lab": FIRST}}}
+    assert not is_of_version1(made, LABS[FIRST])
 
 
 def test_a_notebook_from_a_later_release_is_refused_with_advice():
-    lab = LABS["05-idempotence"]
-    notebook = todays(lab)
-    notebook["metadata"]["dsviz"]["version"] = 3
+    made = notebook(OLD, {})
+    made["metadata"]["dsviz"]["version"] = 3
     with pytest.raises(DsvizError, match=r"version 3 of lab 05-idempotence.*upgrade dsviz"):
-        submitted(notebook, lab)
+        submitted(made, LABS[OLD])
 
 
-def test_an_old_notebook_is_told_its_own_names_and_rule_numbers(tmp_path):
-    lab = LABS["11-consensus"]
-    notebook = stored(lab, "solution.ipynb")
-    for cell in notebook["cells"]:
-        saves_first = 'self.save()\n        self.reply(msg, "have", term=self.term, '
-        saves_late = 'self.disk.write("state", 0)\n        self.reply(msg, "have", term=self.term, '
-        cell["source"] = "".join(cell["source"]).replace(saves_first, saves_late)
-    marks = grade(read_submission(written(tmp_path, notebook))).marks
-    report = next(mark.report for mark in marks if mark.report)
-    assert report.rule == 8
-    assert "sent “have”" in report.violation
-    assert "Replica.take" in report.cause
-    assert "append_" not in report.as_text()
+@pytest.mark.parametrize("command", ["grade", "serve"])
+def test_a_command_refuses_version_1(command, old, tmp_path, capsys):
+    assert main([command, str(written(tmp_path, old, "mine.ipynb"))]) == 2
+    assert capsys.readouterr() == ("", f"dsviz {command}: {REASON}\n")
 
 
-def test_a_students_own_message_is_not_mistaken_for_one_of_today():
-    names = (Renamed("have", "append_reply", {"upto": "match_index"}, {"success": True}),)
-    old, own = (
-        Message.of(kind, "a", "b", 1, None, {"upto": 2}) for kind in ("have", "append_reply")
+def test_the_reason_is_the_same_in_a_zip_and_in_utf_16(old, tmp_path, capsys):
+    with zipfile.ZipFile(tmp_path / "class.zip", "w") as archive:
+        archive.writestr("mine.ipynb", json.dumps(old))
+    (tmp_path / "mine.ipynb").write_text(json.dumps(old), encoding="utf-16")
+    for path in (tmp_path / "class.zip" / "mine.ipynb", tmp_path / "mine.ipynb"):
+        assert main(["grade", str(path)]) == 2
+        assert REASON in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("name", [f"{OLD}.ipynb", "mine.ipynb"])
+def test_a_class_has_no_points_and_no_questions_for_version_1(old, name, tmp_path, capsys):
+    for student, made in (("ada", old), ("bob", notebook(OLD, {}))):
+        (tmp_path / "in" / student).mkdir(parents=True)
+        written(tmp_path / "in" / student, made, name)
+    out, secret = tmp_path / "out", tmp_path / "secret"
+    secret.write_text("the secret of this course")
+    options = ["--out", str(out), "--secret", str(secret), "--lab", OLD, "--jobs", "1"]
+    assert main(["grade", str(tmp_path / "in"), *options, "--questions"]) == 1
+    printed = capsys.readouterr().out
+    assert REASON in printed
+    assert "Not graded yet: ada." in printed
+    ada, _ = json.loads((out / "marks.json").read_bytes())
+    assert (ada["lab"], ada["status"], ada["points"]) == (OLD, "not graded", None)
+    with open(out / "grades.csv", encoding="utf-8") as file:
+        assert list(csv.reader(file))[1:] == [["ada", ""], ["bob", "0"]]
+    assert not list(out.glob("questions/*/ada*"))
+
+
+def test_gradescope_says_that_version_1_is_not_graded(old, tmp_path, capsys):
+    path, results = written(tmp_path, old, f"{OLD}.ipynb"), tmp_path / "results.json"
+    assert main(["grade", str(path), "--gradescope", str(results), "--lab", OLD]) == 2
+    found = json.loads(results.read_bytes())
+    assert (found["output"], found["tests"]) == (f"Not graded: {REASON}.", [])
+    assert REASON in capsys.readouterr().err
+
+
+def test_each_check_of_version_1_says_why_it_does_not_run(opened, capsys):
+    work = opened(OLD, released_lab(1))
+    for cell in work.notebook["cells"]:
+        assert work.run(cell["id"]) is None
+        expected = f"not graded: {REASON}.\n" if cell["id"].startswith("check-") else ""
+        assert capsys.readouterr().out == expected
+
+
+def test_a_check_recognizes_version_1_without_the_cells(monkeypatch, capsys):
+    check({"tries": 3, "two choices": 2}, lab="06-load-balancing")
+    assert "version 1 of lab 06-load-balancing" in capsys.readouterr().out
+    monkeypatch.setenv("NBGRADER_VALIDATING", "1")
+    with pytest.raises(NotPassedError, match=REASON):
+        check(type("Api", (Node,), {}), lab=OLD, step="api")
+
+
+def test_todays_check_accepts_helpers_with_old_names(opened):
+    work = opened("04-quorum")
+    first = next(iter(work.lab.classes.values()))
+    work.add("helpers", "class Replica: ...\nclass Coordinator: ...", "set-up")
+    work.passes(
+        *work.in_order()[: work.in_order().index(first)], "helpers", first, f"check-{first}"
     )
-    new = in_new_names(names, old)
-    assert (new.kind, new.match_index, new.success) == ("append_reply", 2, True)
-    assert in_new_names(names, own).kind != "append_reply"
+
+
+def test_continue_says_why_it_runs_nothing_of_version_1():
+    found = plan(released_lab(1), "check-all")
+    assert not found.cells
+    assert REASON in repr(found)
+
+
+def test_a_solution_of_version_2_gets_every_point():
+    found = _marked(submitted(released_lab(2), LABS[FIRST]))
+    assert found.points == 10, told(found)
+
+
+def test_the_record_of_version_3_chooses_the_cell_that_passed():
+    made = released_lab(3)
+    assert "another idea" not in "".join(submitted(made, LABS[FIRST]).code().values())
+    for output in (output for cell in made["cells"] for output in cell["outputs"]):
+        output["metadata"] = {}
+    assert "another idea" in "".join(submitted(made, LABS[FIRST]).code().values())
+
+
+def test_a_result_of_version_1_is_replaced_by_one_with_all_its_fields(tmp_path):
+    sample = (RELEASED / "result-version1.json").read_bytes()
+    before, out = json.loads(sample), tmp_path / "out"
+    path = out / "results" / f"{results_name(before['file'])}.json"
+    for folder in (path.parent, tmp_path / "in" / "ada"):
+        folder.mkdir(parents=True)
+    path.write_bytes(sample)
+    written(tmp_path / "in" / "ada", notebook(before["lab"], {}))
+    assert main(["grade", str(tmp_path / "in"), "--out", str(out), "--jobs", "1"]) == 0
+    after = json.loads(path.read_bytes())
+    assert after["key"] != before["key"]
+    for then, now in ((before, after), (before["checks"][0], after["checks"][0])):
+        assert {key: type(now.get(key)) for key in then} == {key: type(then[key]) for key in then}

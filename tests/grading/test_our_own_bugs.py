@@ -1,16 +1,16 @@
 """A bug in a check or in a locked cell is not blamed on the student."""
 
+import ast
 import json
-import zipfile
 from dataclasses import replace
 
 import pytest
-from labtools import ROOT
+from labtools import ROOT, with_released_given
 from marked import solution
 
 from dsviz import DsvizError
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import all_labs, lab_named
+from dsviz.grading.lab import lab_named
 from dsviz.grading.properties import no_errors
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import source_of, submitted
@@ -42,22 +42,14 @@ def test_a_property_that_fails_only_on_this_submission_asks_for_a_review():
     assert "needs_review" not in graded_with(expects_numbers, right).to_dict()
 
 
-@pytest.mark.parametrize(
-    "release", sorted(ROOT.glob("tests/released/notebooks-*.zip")), ids=lambda path: path.stem
-)
-def test_released_given_code_is_replaced_unless_the_student_changed_it(release):
-    with zipfile.ZipFile(release) as archive:
-        names = {
-            name.split("/")[1]: name for name in archive.namelist() if name.startswith("solutions/")
-        }
-        notebooks = {slug: json.loads(archive.read(name)) for slug, name in names.items()}
-    for slug, notebook in notebooks.items():
-        found = submitted(notebook, all_labs()[slug])
-        assert not [name for name in found.cells if name.startswith(("[", "no. "))], slug
-    slug = "19-log-based-storage"
-    [given] = [cell for cell in notebooks[slug]["cells"] if cell["id"] == "given"]
+def test_released_given_code_is_replaced_unless_the_student_changed_it():
+    lab, notebook = lab_named("19-log-based-storage"), with_released_given()
+    [given] = [cell for cell in notebook["cells"] if cell["id"] == "given"]
+    assert ast.dump(ast.parse(source_of(given))) != ast.dump(ast.parse(lab.given))
+    found = submitted(notebook, lab)
+    assert (found.code(), found.notes) == (solution(lab).code(), ())
     given["source"] = source_of(given).replace("(Node):\n", "(Node):\n    mine = 1\n")
-    edited = submitted(notebooks[slug], all_labs()[slug])
+    edited = submitted(notebook, lab)
     assert "mine = 1" in "".join(edited.cells.values())
     assert "so your version is graded" in edited.notes[0]
 

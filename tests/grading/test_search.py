@@ -196,6 +196,6 @@ def test_a_model_with_a_fault_that_does_not_fit_is_refused():
 def test_no_correct_answer_fails_in_many_times_the_budget(lab):
     from search import correct_answers
 
-    for name, (version, code) in correct_answers(lab).items():
+    for name, code in correct_answers(lab).items():
         for seed in range(REFERENCE_TIMES if name == "reference" else OTHER_TIMES):
-            assert find(version, code, f"{name}/{seed}")[1] is None, (name, seed)
+            assert find(lab, code, f"{name}/{seed}")[1] is None, (name, seed)

@@ -61,7 +61,7 @@ class Blame:
         self._runs: dict[str, Runs] = defaultdict(Runs)  # by swapped part: checks share many runs
 
     def __call__(self, failure: Failure) -> Cause | None:
-        reference = packed.read(packed.place(failure.lab.slug).parent / failure.lab._archive)
+        reference = packed.read(packed.place(failure.lab.slug))
         cleared: set[str] = set()
         try:
             for make in (method_swaps, class_swaps):

@@ -55,7 +55,7 @@ def _evidence(slug: str) -> Evidence | None:
 def fits(hint: str, failure: Failure, cause: Cause | None) -> bool:
     """Whether to show a hint for this failure, whose cause may be unknown."""
     lab, verdict = failure.lab, failure.verdict
-    evidence = _evidence(lab.slug) if lab._guide else None  # version 1 has other methods
+    evidence = _evidence(lab.slug) if lab._guide else None
     if evidence is None:
         return True
     known = evidence.get(key_of(lab, hint))

@@ -130,7 +130,7 @@ def _see(step: Step) -> str:
 def _with_its_steps(lab: Lab, hint: str) -> str:
     """Say which steps a hint is about, for a report that has no cause to name one."""
     ids = next((one._steps for one in lab.hints if one.advice == hint), ())
-    if not ids or lab._guide is None:  # version 1 has other steps
+    if not ids or lab._guide is None:
         return hint
     steps = [lab._guide.step(id) for id in ids]
     if len(steps) == 1:
@@ -139,7 +139,7 @@ def _with_its_steps(lab: Lab, hint: str) -> str:
 
 
 def _in_the_labs_terms(lab: Lab, text: str) -> str:
-    for field, term in lab._terms if lab._guide else ():  # version 1 uses the old words
+    for field, term in lab._terms:
         text = text.replace(field, term)
     return text
 

@@ -7,11 +7,10 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from dsviz.check.verdict import Verdict
-from dsviz.grading._notebook.lab_versions import with_classes_named
 from dsviz.grading._search.explorer import long_recipes
 from dsviz.grading._search.model import STOPS
 from dsviz.grading._search.runs import Recipe, Search, crash_sample, sample
-from dsviz.grading.lab import Check, Lab, Mark
+from dsviz.grading.lab import Check, Lab, Mark, with_classes_named
 
 SAMPLE = 8  # recipes of a lab that the judge always runs itself
 THOROUGH = 10  # times the normal number of runs

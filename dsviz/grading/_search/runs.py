@@ -73,7 +73,6 @@ class Search:
     probes: tuple[str, ...] = ()
     starts: tuple[Start, ...] = ()
     waived: tuple[str, ...] = ()
-    old_names: object = None  # as plain data, if it has been adapted to a lab's first version
     start_share: float = 1 / 3  # of the new runs
     is_extreme: bool = False  # see the module `extremes`
     mutation: Callable[[FaultModel, Plan, Observed, Random], Plan] = mutated

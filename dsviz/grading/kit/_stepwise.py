@@ -8,10 +8,9 @@ from typing import Any
 
 from dsviz.content._steps import steps_of
 from dsviz.grading._lab_data.guide import Benchmark, Demo, Guide
-from dsviz.grading._notebook.lab_versions import with_classes_named
 from dsviz.grading._search import Search
 from dsviz.grading.kit.declare import Attack, Setting, Situation, lab, situations
-from dsviz.grading.lab import Check, Lab
+from dsviz.grading.lab import Check, Lab, with_classes_named
 
 
 def step(
@@ -33,7 +32,6 @@ def stepwise_lab(
     checks: Iterable[Check],
     demo: Demo,
     benchmark: Benchmark,
-    version1: Any = None,
     starter: Mapping[str, str] | None = None,
     searches: Iterable[Search] = (),
     superseded: Iterable[str] = (),

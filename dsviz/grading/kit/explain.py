@@ -16,7 +16,6 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict
-from dsviz.grading._notebook.lab_versions import version_of
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Case, Cause, Failure, Lab
 from dsviz.sim.faults import Fault
@@ -55,7 +54,6 @@ class FailingRun(NamedTuple):
     seeds: tuple[tuple[int, ...], tuple[int, ...]]  # visible, hidden
     code: Mapping[str, str]
     step: str | None = None  # a step may have the same name as a graded check
-    version: int | None = None  # of the lab
     replays: tuple[str, Sequence[tuple[int, ...]]] | None = None  # if a search found it
     of_step: int | None = None  # for finished classes in a step's run: its check's index
 
@@ -92,7 +90,6 @@ def cause_in_another_process(code: Mapping[str, str], failure: Failure) -> Cause
         seeds=(lab.visible_seeds, lab.hidden_seeds),
         code=dict(code),
         step=check.step,
-        version=version_of(lab),
         replays=check._replays,
         of_step=lab.checks.index(check._of_step) if check._of_step else None,
     )

@@ -12,7 +12,6 @@ from contextlib import redirect_stdout
 from dataclasses import replace
 
 from dsviz.grading._diagnosis.blame import Blame, in_this_process
-from dsviz.grading._notebook.lab_versions import in_version
 from dsviz.grading._search.judging import step_runs
 from dsviz.grading.kit.explain import FailingRun
 from dsviz.grading.lab import Case, Cause, Failure, lab_named
@@ -26,7 +25,6 @@ def cause(question: FailingRun) -> Cause | None:
     lab = replace(
         lab_named(question.lab), visible_seeds=question.seeds[0], hidden_seeds=question.seeds[1]
     )
-    lab = in_version(lab, question.version) if question.version else lab
     check = next(
         one for one in lab.checks if (one.name, one.step) == (question.check, question.step)
     )

@@ -24,15 +24,12 @@ from dsviz.grading.sandbox.nursery import PACKAGE, Nursery
 
 #: Seconds after which a search counts as crashed. It only guards against stalling on purpose.
 LIMIT_S = 300
-#: The modules of ``withdrawn/`` that a search may get.
-_WITHOUT_ANSWERS = ("withdrawn", "_index", "_version1", "_old_messages")
 
 
 def propose(nursery: Nursery, lab: Lab, search: Search, seed: int) -> Proposal:
     """Run a search, one run for each request, so that a run that hangs is known too."""
     module = module_of(lab)
-    modules = modules_for(module, bool(search.old_names))
-    request: Any = (modules, module, search.name, search.old_names, seed)
+    request: Any = (modules_for(module), module, search.name, seed)
     seconds = LIMIT_S * (THOROUGH if lab._thorough else 1)
     channel, deadline, recipe = nursery.fork(_for_search=True), time.monotonic() + seconds, None
     try:
@@ -60,12 +57,10 @@ def _recipe(seeds: object) -> Recipe | None:
 
 
 @cache
-def modules_for(module: str, version1: bool = False) -> dict[str, bytes]:
+def modules_for(module: str) -> dict[str, bytes]:
     """Return the compiled modules that a search imports, by name."""
     found: dict[str, bytes] = {}
     waiting = [module, Explorer.__module__, "dsviz.grading.source", "dsviz.content._wording"]
-    if version1:
-        waiting.append("dsviz.withdrawn._version1")
     while waiting:
         name = waiting.pop()
         if name not in found and (code := _compiled(name)):
@@ -77,7 +72,7 @@ def modules_for(module: str, version1: bool = False) -> dict[str, bytes]:
 @cache
 def _compiled(name: str) -> CodeType | None:
     parts = name.split(".")
-    if parts[0] != "dsviz" or ("withdrawn" in parts and parts[-1] not in _WITHOUT_ANSWERS):
+    if parts[0] != "dsviz":
         return None
     path = PACKAGE.joinpath(*parts[1:])
     if path.is_dir() and parts[-1] == "lab":  # its __init__.py has the answers to the questions

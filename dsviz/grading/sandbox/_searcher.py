@@ -45,7 +45,6 @@ class Searcher:
         modules: dict[str, bytes],
         module: str,
         name: str,
-        old_names: Any,
         seed: int,
     ) -> None:
         os.environ["DSVIZ_HANDLER_SECONDS"] = "0"  # the judge ends a handler that hangs
@@ -53,8 +52,6 @@ class Searcher:
         sys.meta_path.insert(0, _Importer(modules))
         vars(import_module("dsviz.content._wording"))["blank"] = True
         search = next(one for one in import_module(module).SEARCHES if one.name == name)
-        if old_names:
-            search = import_module("dsviz.withdrawn._version1").for_old_names(search, old_names)
         source = import_module("dsviz.grading.source")
         explorer = import_module("dsviz.grading._search.explorer").Explorer
         # The cells import the same few names as in a node's process, but from these modules.

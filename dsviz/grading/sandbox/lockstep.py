@@ -9,12 +9,12 @@ Runs share nothing, so each of them goes as it would alone.
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from time import perf_counter
 from typing import Any, TypeVar
 
 from dsviz.grading.sandbox import wire
-from dsviz.grading.sandbox.nursery import WINDOW, Channel
+from dsviz.grading.sandbox.nursery import Channel
 
 try:
     from greenlet import getcurrent, greenlet
@@ -24,7 +24,6 @@ except ImportError:  # it makes grading faster, and is needed for nothing else
 T = TypeVar("T")
 
 Answer = bytes  # the raw line, which `dsviz.grading.sandbox.answer` validates
-Question = tuple[Channel, wire.Event]
 
 RAMP = 2  # how many more runs may be under way after each result
 WAKE = 16  # turns after which a run that skips its turn is resumed
@@ -122,19 +121,3 @@ class Lockstep:
         skipping, self._skipping = self._skipping, []
         for let in skipping:
             self._note(let, let.switch(served > 0))
-
-
-def fitting(places: Sequence[int], sizes: Sequence[int]) -> list[int]:
-    """Return the first places whose sizes are no more than `WINDOW` together; at least one.
-
-    The judge does not need this. It is here for programs written against earlier releases.
-    """
-    if sum(sizes) <= WINDOW:
-        return list(places)
-    total, fit = 0, 0
-    for size in sizes:
-        total += size
-        if fit and total > WINDOW:
-            break
-        fit += 1
-    return list(places[:fit])

@@ -388,5 +388,4 @@ def as_answer(line: bytes) -> dict[str, Any]:
 
 
 PIECE = 65_536  # bytes read at once; for 128 KB or more, each read would map fresh memory
-WINDOW = 65_536  # bytes that fit into the system's buffers
 GONE = "its process ended: it exited, was killed, or ran out of memory"

@@ -3,7 +3,6 @@
 import pytest
 
 from dsviz.concepts.producer_acks.lab import LAB
-from dsviz.concepts.producer_acks.lab._step_properties import REPEATED
 from dsviz.grading.kit import packed
 from dsviz.grading.run import judged
 from dsviz.grading.source import compiled, executed
@@ -55,14 +54,3 @@ def test_a_slip_fails_its_own_step(step, was, now):
     assert cells[step].count(was) == 1
     cells[step] = cells[step].replace(was, now)
     assert any(violations(check, cells) for check in LAB.checks if check.step == step)
-
-
-def test_the_first_versions_solution_stalls_when_a_proposed_follower_dies():
-    """Only a step checks this, so that notebooks of version 1 keep their points."""
-    from dsviz.withdrawn._labs.producer_acks import VERSION1
-
-    [check] = [VERSION1._check(check) for check in LAB.checks if check.step == "repeat"]
-    assert (
-        violations(check, packed.read(CELLS.parent / LAB._version1(LAB)._archive))[0].check
-        == REPEATED
-    )

@@ -1,15 +1,11 @@
 """Lab 14: the counterexample of a failed check shows the partitions' records."""
 
-import json
-import zipfile
-
-from labtools import ROOT, answers, written
+from labtools import answers
 
 from dsviz import check
-from dsviz.concepts.topic_partitioning.lab import cluster, keys_in_order
-from dsviz.grading.grade import grade
+from dsviz.concepts.topic_partitioning.lab._cluster import cluster
+from dsviz.concepts.topic_partitioning.lab._properties import keys_in_order
 from dsviz.grading.source import compiled, executed
-from dsviz.grading.submission import read_submission
 
 SLUG = "14-topic-partitioning"
 WRONG = next(one for one in answers("wrong", SLUG) if one.name == "m2_one_mark_is_enough")
@@ -27,20 +23,6 @@ def counterexample():
 
 def tracks(trace, kind):
     return {track["row"]: track for track in trace.views if track["kind"] == kind}
-
-
-def test_a_notebook_with_the_released_given_cell_gets_the_same_marks(tmp_path):
-    archive = zipfile.Path(ROOT / "tests" / "released" / "notebooks-9be3350.zip")
-    released = json.loads((archive / f"labs/{SLUG}/{SLUG}.ipynb").read_text(encoding="utf-8"))
-    sources = ("".join(cell["source"]) for cell in released["cells"])
-    [given] = [source for source in sources if "class Reader(Node)" in source]
-    assert "data_views" not in given
-    frozen = zipfile.Path(ROOT / "tests" / "concepts" / SLUG / "version1.zip")
-    old = json.loads((frozen / "answers.json").read_text("utf-8"))[f"wrong/{WRONG.name}"]
-    for cell in released["cells"]:
-        cell["source"] = old["cells"].get(cell["id"], cell["source"])
-    marks = grade(read_submission(written(tmp_path, released))).marks
-    assert [mark.points - mark.adjusted for mark in marks] == old["points"]
 
 
 def cells(track):

@@ -3,7 +3,6 @@
 import pytest
 
 from dsviz.concepts.offset_management import laws
-from dsviz.grading.grade import mark_answers
 from dsviz.grading.lab import lab_named
 
 QUESTIONS = {item.name: item for item in lab_named("15-offset-management").questions[0].items}
@@ -23,10 +22,3 @@ QUESTIONS = {item.name: item for item in lab_named("15-offset-management").quest
 def test_what_an_answer_is_told(question, answer, remark):
     said = QUESTIONS[question].problem(answer)
     assert said is None if remark is None else remark in said
-
-
-@pytest.mark.parametrize("key", ["records repeated", "records done again"])
-def test_an_answer_counts_under_its_current_and_its_released_key(key):
-    [questions] = lab_named("15-offset-management").questions
-    assert mark_answers(questions, {key: 2000, "hours to catch up": 12}).points == 2
-    assert mark_answers(questions, {key: 4000, "hours to catch up": 12}).sentence.startswith(key)

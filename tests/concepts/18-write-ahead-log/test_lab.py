@@ -7,8 +7,6 @@ import pytest
 
 from dsviz import laws
 from dsviz.grading.lab import lab_named
-from dsviz.grading.source import compiled, executed
-from dsviz.grading.submission import read_submission
 
 LAB = lab_named("18-write-ahead-log")
 MASTER = Path(__file__).parents[3] / "solutions" / LAB.slug / f"{LAB.slug}.ipynb"
@@ -61,11 +59,3 @@ def test_the_notebook_gives_what_the_judge_gives():
         cell["id"]: "".join(cell["source"]) for cell in json.loads(MASTER.read_text())["cells"]
     }
     assert cells["given"].strip() == LAB.given.strip()
-
-
-def test_the_solution_repairs_the_torn_page_of_the_retired_lesson():
-    from dsviz.concepts.write_ahead_log import runs
-
-    database = executed(compiled(read_submission(MASTER).code()))["Database"]
-    ours = runs.torn_page().with_nodes(db=database())
-    assert {verdict.status for verdict in ours.judge(ours.run(1))} == {"ok"}

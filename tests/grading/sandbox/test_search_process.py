@@ -126,9 +126,7 @@ def test_the_process_can_load_neither_answers_nor_solutions():
 
 @pytest.mark.parametrize("lab", all_labs().values(), ids=list(all_labs()))
 def test_no_module_that_is_sent_has_a_question(lab):
-    modules = modules_for(module_of(lab), version1=True)
-    old = {name.removeprefix("dsviz.withdrawn") for name in modules if "withdrawn" in name}
-    assert old == {"", "._index", "._version1", "._old_messages"}
+    modules = modules_for(module_of(lab))
     for name, code in modules.items():
         if name.startswith(("dsviz.concepts.", "dsviz.dives.")):
             assert not {"stepwise_lab", "Question"} & set(marshal.loads(code).co_names), name

@@ -44,8 +44,7 @@ from dsviz.concepts.consumer_groups.lab._step_properties import (
     rejoins,
 )
 from dsviz.content._wording import feedback_text
-from dsviz.grading._notebook.lab_versions import with_classes_named
-from dsviz.grading.lab import Case, Check, Classes, Property
+from dsviz.grading.lab import Case, Check, Classes, Property, with_classes_named
 from dsviz.sim.faults import Crash, Cut, Delay, Fault, Pause, PowerLoss, Restart
 from dsviz.sim.node import Node, Op
 

@@ -6,8 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from dsviz.concepts.quorum.lab import _directed, _random, _recovery
 from dsviz.concepts.quorum.lab._properties import AVAILABLE, DURABLE, REGISTER
-from dsviz.grading._notebook.lab_versions import with_classes_named
-from dsviz.grading.lab import Case, Check, Classes
+from dsviz.grading.lab import Case, Check, Classes, with_classes_named
 
 BOTH = ("Replica", "Coordinator")
 FINISHED = {"Replica": "AbdReplica", "Coordinator": "AbdCoordinator"}

@@ -15,8 +15,7 @@ from dsviz.concepts.write_ahead_log.lab._cluster import AUDIT_TIMEOUT, BODY, FSY
 from dsviz.concepts.write_ahead_log.lab._properties import RECOVERS, no_surprises, shares_syncs
 from dsviz.concepts.write_ahead_log.lab._situations import FINISHED
 from dsviz.content._wording import feedback_text
-from dsviz.grading._notebook.lab_versions import with_classes_named
-from dsviz.grading.lab import Case, Check, Classes, Property
+from dsviz.grading.lab import Case, Check, Classes, Property, with_classes_named
 from dsviz.sim.faults import BitRot, Crash, DiskFailure, Fault, PowerLoss, Restart
 from dsviz.sim.network import Network
 from dsviz.sim.node import Client, Node, Op

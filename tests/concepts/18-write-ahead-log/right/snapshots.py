@@ -107,6 +107,6 @@ class Database(CheckpointDatabase):
 
 # %% numbers
 NUMBERS = {
-    "transfers a sync": 12.0,
+    "transfers per sync": 12.0,
     "mean latency, ms": 6,
 }

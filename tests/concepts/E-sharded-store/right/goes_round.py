@@ -112,4 +112,4 @@ class Placement(BalancedPlanner):
 
 
 # %% numbers
-NUMBERS = {"ms for a write": 85.0, "shards without a majority": 9}
+NUMBERS = {"commit latency in ms": 85.0, "shards without a majority": 9}
