@@ -28,7 +28,8 @@ from dsviz.grading.source import compiled, executed
 
 def setting_of(slug: str) -> Setting:
     """Return what the runs of a lab have in common: `RUNS`, where steps have their own settings."""
-    module = lab_module(folder_of(slug))
+    lab = lab_module(folder_of(slug))
+    module = sys.modules.get(f"{lab.__name__}._situations", lab)
     found = (getattr(module, "RUNS", None), *vars(module).values())
     return next(one for one in found if isinstance(one, Setting))
 

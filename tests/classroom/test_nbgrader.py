@@ -14,7 +14,7 @@ from labtools import ROOT, notebook, released_lab, written
 from dsviz.classroom.many import grade_folder, local, notebooks
 
 SLUG = "04-quorum"
-pytestmark = pytest.mark.slow
+PATH = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]  # nbgrader runs alembic
 
 
 def command(folder, *words, seconds=280, status=0):
@@ -22,7 +22,7 @@ def command(folder, *words, seconds=280, status=0):
     run = subprocess.run(
         [sys.executable, "-m", *words],
         cwd=folder,
-        env=os.environ | {"PYTHONPATH": str(ROOT)},
+        env=os.environ | {"PYTHONPATH": str(ROOT), "PATH": PATH},
         capture_output=True,
         text=True,
         timeout=seconds,
@@ -57,6 +57,7 @@ def handed_in(course):
     return {"ada": 2.0, "bob": 2.0, "cleo": 2.0, "dan": 0.0, "eve": 0.0, "finn": 2.0}
 
 
+@pytest.mark.slow
 def test_from_an_empty_folder_to_exported_marks(tmp_path):
     told = command(tmp_path, "dsviz", "classroom", "fall")
     assert "nbgrader generate_assignment" in told

@@ -159,7 +159,6 @@ REBUILT = {
     "02-checkpointing": ("rename", "sync", "wait"),
     "06-load-balancing": ("choose", "respond", "trial"),
     "07-eventual-consistency": ("add", "remove"),
-    "08-leader-follower-replication": ("wait",),
     "09-event-sourcing": ("confirm",),
     "11-consensus": ("vote", "win", "remember", "repair", "restrict", "commit"),
     "12-producer-acks": ("fetch", "retry"),
@@ -191,7 +190,6 @@ ELSEWHERE = {
     ),
     ("A-message-log", "truncate"): (
         "notebooks/course/deep-dives/A-message-log/1-build-it.ipynb",
-        "notebooks/course/08-leader-follower-replication.ipynb",
         "dives/message_log/truncation.py",
     ),
 }
