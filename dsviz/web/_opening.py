@@ -12,9 +12,9 @@ from dsviz.grading._notebook.lab_versions import class_names
 from dsviz.grading.lab import Lab
 from dsviz.grading.submission import (
     _dict,
-    _in_its_version,
     _lab_of,
     grade_id,
+    is_of_version1,
     notebook_of,
     source_of,
 )
@@ -41,7 +41,7 @@ def opened(content: bytes, name: str, page: dict[str, Any]) -> dict[str, Any]:
     lab = _lab_of(notebook, path)
     if lab.slug != page["metadata"]["dsviz"]["lab"]:
         raise DsvizError(f"{name} belongs to lab {lab.slug}; open it on the page of that lab")
-    if _in_its_version(notebook, lab)._guide is None:
+    if is_of_version1(notebook, lab):
         return {"older": _without_outputs(notebook)}
     return _work(notebook["cells"], page["cells"], lab)
 
