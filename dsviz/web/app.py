@@ -11,7 +11,6 @@ import tempfile
 import zipfile
 from collections.abc import Iterable, Mapping
 from importlib import import_module, metadata
-from itertools import filterfalse
 from pathlib import Path
 
 import dsviz
@@ -65,7 +64,6 @@ def write_app(folder: Path, _student: Mapping[str, bytes] | None = None) -> dict
     (folder / "completions.json").write_text(json.dumps(completions()), encoding="utf-8")
     (folder / "course.zip").write_bytes(_archive(_files(), _student))
     (folder / "grader.zip").write_bytes(_archive(_grader_files(), _student))
-    (folder / "withdrawn.zip").write_bytes(_archive(_withdrawn_files(), _student))
     (folder / "networkx.zip").write_bytes(_archive(_library_files("networkx"), _student))
     (folder / "licenses.txt").write_text(_licenses(libraries / LICENSES), encoding="utf-8")
     core = folder / "pyodide"
@@ -127,20 +125,8 @@ def _archive(files: Iterable[tuple[str, Path]], student: Mapping[str, bytes] | N
     return made.getvalue()
 
 
-def _is_on_demand(file: Path) -> bool:
-    """Whether a file is downloaded only for an old link or notebook."""
-    always = file.match("withdrawn/__init__.py") or file.match("withdrawn/_index.py")
-    return file.is_relative_to(PACKAGE / "withdrawn") and not always
-
-
-def _withdrawn_files() -> Iterable[tuple[str, Path]]:
-    for file in filter(_is_on_demand, PACKAGE.rglob("*")):
-        if file.suffix in (*_SUFFIXES, ".zip"):
-            yield file.relative_to(ROOT).as_posix(), file
-
-
 def _grader_files() -> Iterable[tuple[str, Path]]:
-    for file in filterfalse(_is_on_demand, PACKAGE.rglob("*")):
+    for file in PACKAGE.rglob("*"):
         parts = file.relative_to(PACKAGE).parts
         packed = file.match("cells*.zip") or file.match("lab/*.json.gz") or file.match("*.svg")
         if packed or (file.suffix in _SUFFIXES and {*parts} & {*_GRADER}):
@@ -148,7 +134,7 @@ def _grader_files() -> Iterable[tuple[str, Path]]:
 
 
 def _files() -> Iterable[tuple[str, Path]]:
-    for file in filterfalse(_is_on_demand, PACKAGE.rglob("*")):
+    for file in PACKAGE.rglob("*"):
         parts = file.relative_to(PACKAGE).parts
         if file.suffix in _SUFFIXES and not {*parts} & {*LEFT_OUT}:
             yield "/".join(("dsviz", *parts)), file

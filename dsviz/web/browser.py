@@ -13,14 +13,11 @@ from typing import Any
 import anywidget  # the stand-in, as the next one
 import ipywidgets
 
-from dsviz.answers import current
-from dsviz.content import content, lessons
 from dsviz.errors import DsvizError
 from dsviz.web._error_lines import error_lines
 from dsviz.web._loops import watch_loops
 from dsviz.web.session import Output, Session, leave_out_pictures
 from dsviz.widgets.kit.prediction import Outcome
-from dsviz.widgets.kit.progress import counted
 from dsviz.widgets.kit.run_book import RunBook
 from dsviz.widgets.pasting import use_names
 
@@ -119,18 +116,6 @@ class Page:
         if written:
             self._post({"files": written})
         self._keep_answers()
-
-    def progress(self, answers: str) -> dict[str, Any]:
-        """Return how far a reader with these saved answers is in each lesson."""
-        saved = json.loads(answers)
-        found = {slug: counted(content(slug), current(saved, f"{slug}/")) for slug in lessons()}
-        return {
-            slug: {
-                "share": one.share,
-                "parts": [[name, *count] for name, count in vars(one).items()],
-            }
-            for slug, one in found.items()
-        }
 
     def _for_page(self, output: Output) -> Output:
         if output["kind"] != "widget":

@@ -704,7 +704,6 @@ def test_a_printed_lesson_has_results_explanations_and_stills(read):
     for id in ("idea-watch", "e1-watch", "missions-explore"):  # drawn, never opened, a playground
         assert page.locator(f"#cell-{id} img").is_visible()
     assert not page.locator("#cell-idea-watch .ds-player").is_visible()
-    assert not page.locator("#cell-worked-run").is_visible()  # retired
 
 
 def test_covered_code_is_printed_but_collapsed_code_is_not(read):

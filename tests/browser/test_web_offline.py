@@ -90,7 +90,7 @@ def offline(chromium, tmp_path_factory):
         state.is_online = False
         yield state
     assert "/app/course.zip" in state.asked
-    assert not {"/app/withdrawn.zip", "/app/networkx.zip"} & {*state.asked}
+    assert "/app/networkx.zip" not in state.asked
 
 
 @pytest.fixture

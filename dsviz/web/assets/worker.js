@@ -62,21 +62,6 @@ function wasmFailure() {
   });
 }
 
-/** Unpack the code of earlier releases, and tell whether that worked. An import statement is
-    waiting for it, so the request is synchronous. */
-function addWithdrawn(python) {
-  const request = new XMLHttpRequest();
-  request.open("GET", new URL("withdrawn.zip", import.meta.url), false);
-  request.responseType = "arraybuffer";
-  try {
-    request.send();
-  } catch {
-    return false;
-  }
-  if (request.status === 200) python.unpackArchive(request.response, "zip", { extractDir: "/course" });
-  return request.status === 200;
-}
-
 /** Start the downloads, have Pyodide use them, and return them by name. */
 function provide(sizes) {
   const files = download(sizes);
@@ -144,8 +129,7 @@ async function start({ lesson, answers, sizes, cacheName }) {
   const files = provide(sizes);
   const restored = cacheName && (await restore(files, cacheName));
   const python = restored || (await plainStart(files, ARCHIVES));
-  const { Page, _download_on_demand } = python.pyimport("dsviz.web.browser");
-  _download_on_demand(() => addWithdrawn(python));
+  const { Page } = python.pyimport("dsviz.web.browser");
   const post = (found) => self.postMessage(plainData(found));
   page = Page(lesson, answers, post);
   return restored ? "snapshot" : "plain";
