@@ -19,9 +19,7 @@ from dsviz.authoring._captions import code_of, guided_players, runs_of
 from dsviz.web.session import Session
 from dsviz.widgets import _captions
 
-CURRENT, RELEASED = (
-    json.loads(file.read_text(encoding="utf-8")) for file in (_captions.CURRENT, _captions.RELEASED)
-)
+CURRENT = json.loads(_captions.CURRENT.read_text(encoding="utf-8"))
 NOTEBOOKS = sorted(
     path.relative_to(ROOT).as_posix()
     for path in ROOT.glob("course/**/*.ipynb")
@@ -161,12 +159,8 @@ def test_the_recorded_runs_are_todays(notebook):
     assert runs == CURRENT.get(notebook, {}), f"run: make notebooks NB={notebook}"
 
 
-def test_the_tables_have_nothing_that_is_gone():
+def test_the_table_has_nothing_that_is_gone():
     assert set(CURRENT) <= set(NOTEBOOKS)
-    current, released = (
-        {key for runs in one.values() for key in runs} for one in (CURRENT, RELEASED)
-    )
-    assert released <= current, "a stop was reworded, so run: python tests/released_captions.py"
 
 
 RECORD = """

@@ -15,9 +15,8 @@ from pathlib import Path
 
 from dsviz.trace import Trace
 
-#: Each has the digests of runs by the key of their stops, under the notebook that shows them.
+#: The digests of runs by the key of their stops, under the notebook that shows them.
 CURRENT = Path(__file__).with_name("captions.json")
-RELEASED = Path(__file__).with_name("released_captions.json")
 NOTICE = "The lesson's captions are off, because this run differs from the one that they describe."
 
 
@@ -45,10 +44,9 @@ def _rounded(number: str) -> float:
 def accepted() -> dict[str, set[str]]:
     """Return the digests of the runs that each of the course's lists describes, by its key."""
     digests: dict[str, set[str]] = defaultdict(set)
-    for file in (CURRENT, RELEASED):
-        for lists in json.loads(file.read_text(encoding="utf-8")).values():
-            for key, some in lists.items():
-                digests[key].update(some)
+    for lists in json.loads(CURRENT.read_text(encoding="utf-8")).values():
+        for key, some in lists.items():
+            digests[key].update(some)
     return dict(digests)
 
 
