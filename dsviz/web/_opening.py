@@ -8,28 +8,21 @@ from pathlib import Path
 from typing import Any
 
 from dsviz.errors import DsvizError
-from dsviz.grading._notebook.lab_versions import class_names
+from dsviz.grading._lab_data.guide import VERSION
+from dsviz.grading._notebook.lab_versions import VERSION1_NAMES, class_names
 from dsviz.grading.lab import Lab
-from dsviz.grading.submission import (
-    _dict,
-    _in_its_version,
-    _lab_of,
-    grade_id,
-    notebook_of,
-    source_of,
-)
+from dsviz.grading.submission import _dict, _lab_of, grade_id, notebook_of, source_of
 
 Cell = dict[str, Any]
 
 MAX_CELLS = 1000
-_ID = re.compile(r"[A-Za-z0-9_-]{1,64}")  # what the notebook format allows
 
 
 def opened(content: bytes, name: str, page: dict[str, Any]) -> dict[str, Any]:
     """Return the learner's work in a file, for the page that shows the notebook `page`.
 
-    That is `answers` by cell id, and the `added` cells. A notebook of version 1 has other steps
-    than the page, so it is returned whole, as `older`. Raises DsvizError for any other file.
+    That is `answers` by cell id, and the `added` cells. Raises DsvizError for any other file,
+    and for another version of the lab, whose cells do not fit the page's steps.
     """
     path = Path(name)
     try:
@@ -41,9 +34,28 @@ def opened(content: bytes, name: str, page: dict[str, Any]) -> dict[str, Any]:
     lab = _lab_of(notebook, path)
     if lab.slug != page["metadata"]["dsviz"]["lab"]:
         raise DsvizError(f"{name} belongs to lab {lab.slug}; open it on the page of that lab")
-    if _in_its_version(notebook, lab)._guide is None:
-        return {"older": _without_outputs(notebook)}
+    version = _version_of(notebook, lab)
+    if version == 1:
+        raise DsvizError(
+            f"{name} is not run because it is version 1 of this lab, whose checks have been "
+            "removed, but commit 75bfdb57 of the course can run it. The file and your work on this "
+            "page are unchanged"
+        )
+    if version != VERSION:
+        raise DsvizError(f"{name} is version {version!r} of this lab; open it on a newer site")
     return _work(notebook["cells"], page["cells"], lab)
+
+
+def _version_of(notebook: dict[str, Any], lab: Lab) -> object:
+    """Return the version that a notebook records, or else the one that its classes show."""
+    version = _dict(_dict(notebook.get("metadata")).get("dsviz")).get("version")
+    if version is not None:
+        return version
+    cells = notebook["cells"]
+    code = "\n".join(source_of(cell) for cell in cells if cell.get("cell_type") == "code")
+    old = {*VERSION1_NAMES.get(lab.slug, ())} - {*lab.classes}
+    # A learner's helper may have an old name, but only a notebook with steps calls `open_lab`.
+    return 1 if old & {*class_names(code)} and "open_lab(" not in code else VERSION
 
 
 def is_editable(cell: Cell) -> bool:
@@ -83,20 +95,3 @@ def _recognized(source: str, is_code: bool, page: dict[str, Cell], lab: Lab) -> 
         ids += [lab.classes.get(name, "") for name in class_names(source)]
         ids += [one.cell for one in lab.questions if re.search(rf"(?m)^{one.variable}\b", source)]
     return next((id for id in ids if id in page), None)
-
-
-def _without_outputs(notebook: dict[str, Any]) -> dict[str, Any]:
-    cells: dict[str, Cell] = {}
-    for number, cell in enumerate(notebook["cells"]):
-        id = cell.get("id")
-        if not isinstance(id, str) or not _ID.fullmatch(id) or id in cells:
-            id = f"opened-{number}"
-        kept = {"id": id, "metadata": _dict(cell.get("metadata")), "source": source_of(cell)}
-        if cell.get("cell_type") == "code":
-            cells[id] = {"cell_type": "code", **kept, "execution_count": None, "outputs": []}
-        else:
-            cells[id] = {"cell_type": "markdown", **kept}
-    metadata = {
-        key: one for key, one in _dict(notebook.get("metadata")).items() if key != "widgets"
-    }
-    return {"cells": [*cells.values()], "metadata": metadata, "nbformat": 4, "nbformat_minor": 5}

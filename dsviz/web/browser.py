@@ -17,6 +17,7 @@ from dsviz.errors import DsvizError
 from dsviz.web._error_lines import error_lines
 from dsviz.web._loops import watch_loops
 from dsviz.web.session import Output, Session, leave_out_pictures
+from dsviz.widgets._link_text import link_as_text
 from dsviz.widgets.kit.prediction import Outcome
 from dsviz.widgets.kit.run_book import RunBook
 from dsviz.widgets.pasting import use_names
@@ -89,6 +90,13 @@ class Page:
             return json.dumps(opened(content.to_bytes(), name, self._lab["notebook"]))
         except DsvizError as error:
             return json.dumps({"problem": f"{error}."})
+
+    def _describe(self, link: str, settings: str) -> str:
+        """Return what a link holds whose player is not on the page, or "" if it is damaged."""
+        try:
+            return link_as_text(link, "this page no longer has its player", settings)
+        except DsvizError:
+            return ""
 
     def run(self, number: int, source: str | None = None) -> list[Output]:
         """Run a cell, and return what the page has to show for it."""

@@ -18,7 +18,6 @@ from dsviz._cells.needs import needs
 from dsviz._covers import covers
 from dsviz.authoring.plumbing import defines_code
 from dsviz.errors import DsvizError
-from dsviz.web.app import ROOT
 from dsviz.web.session import Output, Session
 from dsviz.widgets.adversary import challenges
 from dsviz.widgets.kit.prediction import RUN_TO_ANSWER
@@ -77,7 +76,6 @@ class Lesson:
         self.code = [_source(cell) for cell in self.cells if cell["cell_type"] == "code"]
         self.needs = needs(self.code)
         apart = {number for number, source in enumerate(self.code) if ELSEWHERE.search(source)}
-        self.lab = notebook.parent.parent == ROOT / "labs"
         self.elsewhere = {n for n, above in enumerate(self.needs) if {n, *above} & apart}
         self.session = Session(self.code, self.needs)
         self.files: dict[str, bytes] = {}

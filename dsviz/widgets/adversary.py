@@ -23,7 +23,7 @@ from dsviz.errors import DsvizError, listed
 from dsviz.sim.faults import FAULTS, Fault, Partition, PowerLoss, Restart, fault_from_dict
 from dsviz.sim.scenario import Scenario
 from dsviz.trace._names import name_of as name_of_node
-from dsviz.widgets.branches import Branches
+from dsviz.widgets._link_text import link_as_text
 from dsviz.widgets.futures import Faults, State
 from dsviz.widgets.links import decoded, encoded, opened_by
 from dsviz.widgets.menus import menus
@@ -61,22 +61,21 @@ class Challenge:
     nodes: tuple[str, ...] = ()
     seed: int = 1
     most: int = 3
-    _version: int = 2  # version 1 attacked a model that the lesson no longer shows
     _outage_ms: float | None = None  # what the menus suggest, if the usual length would just win
 
     @cached_property
     def scenario(self) -> Scenario:
         """The system under attack, judged by the promise alone. Nothing goes wrong in it yet."""
-        return self._promising(_scenario_of(self.lesson, self.system, self.seed, self._version))
+        return self._promising(_scenario_of(self.lesson, self.system, self.seed))
 
     @cached_property
     def fixed(self) -> Scenario:
         """The same system with the fix of the lesson."""
-        return self._promising(_scenario_of(self.lesson, self.mended, self.seed, self._version))
+        return self._promising(_scenario_of(self.lesson, self.mended, self.seed))
 
     def _promising(self, made: Scenario) -> Scenario:
         """Return a scenario without faults, and with that of its checks that the promise names."""
-        calm = replace(made, name=_name(self.lesson, self._version), faults=())
+        calm = replace(made, name=f"adversary {self.lesson} v2", faults=())
         run = calm.run(self.seed)
         checks = tuple(check for check in calm.checks if check(run).check == self.promise)
         if not checks:
@@ -113,17 +112,12 @@ class Challenge:
                 raise DsvizError(f"{fault!r} affects several links; give it a src and a dst")
 
 
-def _name(lesson: str, version: int) -> str:
-    """Return the name by which a link refers to a challenge."""
-    return f"adversary {lesson}" + (f" v{version}" if version > 1 else "")
-
-
-def _scenario_of(lesson: str, how: dict[str, Any], seed: int, version: int) -> Scenario:
+def _scenario_of(lesson: str, how: dict[str, Any], seed: int) -> Scenario:
     """Return a ``variant`` of the hunts of a lesson, or what a function ``run`` of its runs makes
     ``with`` some options."""
     name = name_of(lesson)
     if "variant" in how:
-        (target,) = targets(name, how["variant"], version)
+        (target,) = targets(name, how["variant"])
         return target.make(seed)
     made: Scenario = getattr(part(name, "runs"), how["run"])(**how.get("with", {}))
     return made
@@ -139,33 +133,33 @@ def challenge(lesson: str) -> Challenge:
     """Return the challenge of a lesson. Raises DsvizError when it has none, or a bad one."""
     if lesson not in challenges():
         raise DsvizError(f"there is no challenge {lesson!r}; there are {listed(challenges())}")
-    return _read(lesson, 2)
-
-
-def _linked(given: Challenge, link: str) -> Challenge:
-    """Return the version of a challenge that a link was copied from."""
-    versions = {_name(given.lesson, version): version for version in (1, 2)}
-    version = versions.get(decoded(link)["of"], given._version)
-    return given if version == given._version else _read(given.lesson, version)
-
-
-def _read(lesson: str, version: int) -> Challenge:
-    text = file_of(lesson).read_text(encoding="utf-8")
+    text = file_of(lesson).with_name("challenge.toml").read_text(encoding="utf-8")
     try:
         data: dict[str, Any] = tomllib.loads(text)
         data |= {name: tuple(data[name]) for name in ("kinds", "nodes") if name in data}
         data["best"] = tuple(map(fault_from_dict, data["best"]))
         outage = data.pop("outage_ms", None)
-        return Challenge(lesson, **data, _version=version, _outage_ms=outage)
+        return Challenge(lesson, **data, _outage_ms=outage)
     except (KeyError, TypeError, ValueError) as error:
         raise DsvizError(f"challenge.toml of {lesson}: {error}") from None
+
+
+def _earlier_link_text(lesson: str, link: str) -> str:
+    """Return what a link to version 1 of a challenge holds, or "" for any other link."""
+    if decoded(link)["of"] != f"adversary {lesson}":
+        return ""
+    text = link_as_text(link, "it is for an earlier challenge, whose system has been removed")
+    return f"{text}\n\nToday's challenge is below, and the link has not changed it."
 
 
 class Adversary(Player):
     """A player of a challenge: it allows what the challenge allows, and keeps the score."""
 
     def __init__(self, given: Challenge, link: str | None = None) -> None:
-        self.challenge = given = given if link is None else _linked(given, link)
+        self.challenge = given
+        self._link_text = "" if link is None else _earlier_link_text(given.lesson, link)
+        if self._link_text:
+            link = None
         self._opened: set[Faults] = set()  # schedules of others: shown, and not counted as own
         if link is not None:
             opened = opened_by(link, given.scenario.name)
@@ -190,20 +184,18 @@ class Adversary(Player):
         super()._settle(state, line, note)
 
     def follow(self, link: str) -> None:
-        """Show and score the schedule of somebody else."""
-        given = _linked(self.challenge, link)
-        opened = opened_by(link, given.scenario.name)
-        if given is not self.challenge:
-            if any(faults and faults not in self._opened for faults in self.futures):
-                raise DsvizError(
-                    "this link is for another version of the challenge, and would replace your "
-                    f'faults; open it in a new tab, or with adversary("{given.lesson}", link=…)'
-                )
-            self.challenge = given
-            self._branches = Branches((), given.seed)
-            super().load(given.scenario, self._settings["title"])
-        self._opened |= {opened["script"], *opened["futures"]}
-        super().follow(link)
+        """Show and score the schedule of somebody else.
+
+        A link to an earlier challenge is only shown as text, and leaves the runs as they are.
+        """
+        text = _earlier_link_text(self.challenge.lesson, link)
+        if not text:
+            opened = opened_by(link, self.challenge.scenario.name)
+            self._opened |= {opened["script"], *opened["futures"]}
+            super().follow(link)
+        if text or self._link_text:
+            self._link_text, self._problem = text, ""
+            self._publish()
 
     def load(self, *args: Any, **named: Any) -> None:
         """Refuse: a score belongs to its system."""
@@ -274,6 +266,11 @@ class Adversary(Player):
 
     # What is shown --------------------------------------------------------------------------------
 
+    def _state(self, judged: bool = True) -> dict[str, Any]:
+        state = super()._state(judged)
+        state["_view"]["linkText"] = self._link_text
+        return state
+
     def _menus(self) -> dict[str, Any]:
         """Offer what is allowed. The page needs an entry for groups: it says when it is not."""
         kinds = (*self.challenge.kinds, "Restart")
@@ -292,15 +289,20 @@ class Adversary(Player):
         link = encoded(given.scenario.name, given.seed, (), [faults], 1, 0)
         return f'from dsviz import adversary\nadversary("{given.lesson}", link="{link}")'
 
-    def __repr__(self) -> str:
+    @property
+    def _summary(self) -> str:
         given = self.challenge
         return f"{given.lesson}: {given.asks} The best known solution uses {counted(given.best)}."
+
+    def __repr__(self) -> str:
+        return f"{self._link_text}\n\n{self._summary}" if self._link_text else self._summary
 
     def static(self) -> str:
         """Return what a page without a kernel shows: what is asked, and the hint, folded."""
         hint = escape(self.challenge.hint)
+        link = f"<pre>{escape(self._link_text)}</pre>" if self._link_text else ""
         return (
-            f"<p>{escape(repr(self))} <i>(run the cell to play)</i></p>"
+            f"{link}<p>{escape(self._summary)} <i>(run the cell to play)</i></p>"
             f"<details><summary>Hint</summary>{hint}</details>"
         )
 
@@ -318,7 +320,8 @@ def adversary(lesson: str, link: str | None = None) -> Adversary:
     """Return the challenge of a lesson, to be played: ``adversary("04-quorum")``.
 
     `link` is what "copy link" copied, or the last line below a player: the same schedule, which is
-    run and scored again. Raises DsvizError for a lesson without a challenge, and for a link of
-    another one or with faults that are not allowed.
+    run and scored again. A link to an earlier challenge is only shown as text. Raises DsvizError
+    for a lesson without a challenge, and for a link of another one or with faults that are not
+    allowed.
     """
     return Adversary(challenge(lesson), link)

@@ -37,12 +37,14 @@ export function addressOf(place, link) {
 
 export const DAMAGED = "This link does not match any player on this page. Check that you copied the whole link.";
 
-/** Return what the page's address names, or null if that is no player. Throws if it is damaged. */
+/** Return what the page's address names, or null if that is no player. Throws if it is damaged.
+    `cell` is null if the page has no such code cell. */
 export function addressed() {
   const parts = new URLSearchParams(location.hash.slice(1));
   if (!parts.has("cell")) return null;
-  const [cell, link] = [document.getElementById(`cell-${parts.get("cell")}`), parts.get("link")];
-  if (!cell?.matches(".cell") || !link) throw new Error(DAMAGED);
+  const [section, link] = [document.getElementById(`cell-${parts.get("cell")}`), parts.get("link")];
+  const cell = section?.matches(".cell") ? section : null;
+  if (!link) throw new Error(DAMAGED);
   try {
     return { cell, link, player: Number(parts.get("player")), settings: JSON.parse(parts.get("settings")), at: Number(link.split("@")[1]) };
   } catch {

@@ -3,30 +3,21 @@
 import { allCells, idOf, originalOf, run, sourceOf } from "./cells.js";
 import { button, element } from "./dom.js";
 import { loadEditor, save, showDrafts, showLeftovers } from "./editing.js";
-import { connectNotebookButtons, newCellIds, OLDER_ID, shownNotebook, textOf } from "./notebook.js";
+import { connectNotebookButtons, drafts, newCellIds, notebook, textSections } from "./notebook.js";
 import { showingProblems } from "./notice.js";
 
-const { notebook, drafts, isOlder } = shownNotebook();
 let addEditor;
 let nextNumber = notebook.cells.length;
 
 const sectionOf = (id) => document.getElementById(`cell-${id}`);
 
-function codeSection(id, number, source) {
-  const section = element("section", "cell lab", "", { id: `cell-${id}`, original: source });
+function codeSection(id, number) {
+  const section = element("section", "cell lab", "", { id: `cell-${id}`, original: "" });
   const details = element("details", "", "", { open: true });
-  details.append(element("summary", "", "Code"), element("pre", "code", source));
+  details.append(element("summary", "", "Code"), element("pre", "code", ""));
   section.append(details, element("div", "outputs", ""));
   section.dataset.cell = number;
   return section;
-}
-
-async function textSections(cells) {
-  const { markdown } = cells.length ? await import("./libraries/markdown.js") : {};
-  const sections = cells.map(({ id, source }) => element("section", "text", "", { id: `cell-${id}`, innerHTML: markdown.render(source) }));
-  const toLessons = sections.flatMap((section) => [...section.querySelectorAll("a[href^='../']")]);
-  for (const link of toLessons) link.pathname = link.pathname.replace(/\.ipynb$/, ".html");
-  return sections;
 }
 
 /** The check that belongs to an answer cell: the lab's next code cell, if that calls `check`. */
@@ -93,7 +84,7 @@ async function showAdded(added) {
   const notes = await textSections(added.filter(([, { type }]) => type !== "code").map(([id, { source }]) => ({ id, source })));
   for (const [id, draft] of added) {
     if (sectionOf(id)) continue;
-    const section = notes.find((one) => idOf(one) === id) ?? codeSection(id, nextNumber++, "");
+    const section = notes.find((one) => idOf(one) === id) ?? codeSection(id, nextNumber++);
     section.added = draft;
     let above = sectionOf(draft.after) ?? sectionOf(notebook.cells.at(-1).id);
     while (above.nextElementSibling?.added) above = above.nextElementSibling;
@@ -129,19 +120,8 @@ async function showWork({ answers, added }) {
   for (const [id, draft] of cells) drafts.set(id, draft);
 }
 
-/** A notebook of version 1 has other steps than this page, so it replaces the page's content. */
-async function showOlderNotebook() {
-  const [article, about] = [document.querySelector(".bd-article"), document.querySelector(".about-lab")];
-  const notes = await textSections(notebook.cells.filter((cell) => cell.cell_type !== "code").map((cell) => ({ id: cell.id, source: textOf(cell) })));
-  const sections = notebook.cells.map((cell, number) => (cell.cell_type === "code" ? codeSection(cell.id, number, textOf(cell)) : notes.shift()));
-  about.querySelector(".told").replaceChildren("This is your notebook from an older release. You can finish it here, or ", element("a", "", "go to the current lab", { href: location.pathname }), ".");
-  article.classList.add("older-notebook");
-  article.replaceChildren(about, ...sections);
-}
-
 export async function startLab() {
   addEditor = await loadEditor();
-  if (isOlder) await showOlderNotebook();
   const saved = drafts.all();
   for (const { id, cell_type: type, metadata } of notebook.cells) {
     // The cells for Submit and Next are shown as text.
@@ -149,7 +129,7 @@ export async function startLab() {
   }
   await showSaved();
   drafts.watch(showingProblems(showSaved));
-  showLeftovers(drafts, (id, draft) => id === OLDER_ID || draft.type || sectionOf(id)?.editor);
+  showLeftovers(drafts, (id, draft) => draft.type || sectionOf(id)?.editor);
   connectNotebookButtons(showWork);
   document.documentElement.dataset.lab = "ready";
 }

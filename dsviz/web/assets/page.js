@@ -3,11 +3,12 @@
 
 import { addressed, chooserOf, DAMAGED, playersOf } from "./address.js";
 import { allCells, reveal, run, unfold } from "./cells.js";
+import { element } from "./dom.js";
 import { change, restore, restoreLessonDrafts } from "./editing.js";
 import { startCluster } from "./front.js";
 import { showingProblems } from "./notice.js";
 import { onProgress } from "./progress.js";
-import { isStarted, lesson, startPython } from "./python.js";
+import { ask, isStarted, lesson, startPython } from "./python.js";
 import { mapPlace, mountStored, prepare, send, showProgress } from "./widgets.js";
 
 const REST_MS = 300;
@@ -15,10 +16,14 @@ const crashButton = document.querySelector("button.crash"); // only on the front
 
 const mayLoad = () => isStarted() || !(crashButton || navigator.connection?.saveData);
 
-if (lesson.lab) {
+async function openLab() {
+  const { offerOlderNotebook } = await import("./older.js");
+  if (await offerOlderNotebook()) return;
   if (mayLoad()) showingProblems(startPython)(); // so that the first check does not wait for it
-  await showingProblems(async () => (await import("./lab.js")).startLab())();
+  await (await import("./lab.js")).startLab();
 }
+
+if (lesson.lab) await showingProblems(openLab)();
 const cells = allCells();
 
 function inView(cell) {
@@ -51,13 +56,29 @@ const cameNear = showingProblems(async (cell) => {
   prepareSoon();
 });
 
+/** Show what a link holds whose player is gone. Its faults would mean something else in any other. */
+async function showLinkText({ link, settings }) {
+  const { hash } = location;
+  const text = await ask("describe", { link, settings: settings ? JSON.stringify(settings) : "" });
+  if (hash !== location.hash) return; // the reader has moved on while Python was loading
+  if (!text) throw new Error(DAMAGED);
+  document.querySelector(".link-text")?.remove();
+  const box = element("div", "link-text", text, { role: "note", ariaLabel: "Contents of the link", tabIndex: -1 });
+  document.querySelector(".bd-article").prepend(box);
+  box.focus({ preventScroll: true });
+  scrollTo({ top: 0, behavior: "instant" });
+}
+
 const followAddress = showingProblems(async () => {
-  const { cell, link, player, settings, at } = addressed() ?? {};
-  if (!cell) return;
-  unfold(cell);
+  const address = addressed();
+  if (!address) return;
+  document.querySelector(".link-text")?.remove();
+  const { cell, link, player, settings, at } = address;
+  if (!cell) return showLinkText(address);
   // Those just above as well: they grow, and would push the player out of the window.
   await Promise.all(cells.slice(0, cells.indexOf(cell) + 1).slice(-3).map(mountStored));
-  if (!playersOf(cell)[player]) throw new Error(DAMAGED);
+  if (!playersOf(cell)[player]) return showLinkText(address);
+  unfold(cell);
   playersOf(cell)[player].scrollIntoView();
   const chooser = chooserOf(cell);
   if (chooser && settings) await send(chooser.place, { ...settings, do: chooser.verb });
@@ -65,7 +86,10 @@ const followAddress = showingProblems(async () => {
   await send(place, { do: "follow", link });
   place.scrollIntoView();
   // The player takes its new runs with the next frame.
-  if (Number.isFinite(at)) requestAnimationFrame(() => place.querySelector(".ds-player").player.goTo(at));
+  requestAnimationFrame(() => {
+    if (place.model.get("_view").linkText) place.scrollIntoView(); // the link was not run, and its text is on top
+    else if (Number.isFinite(at)) place.querySelector(".ds-player").player.goTo(at);
+  });
 });
 
 const followIncident = showingProblems(async () => {

@@ -145,6 +145,7 @@ const WORK = {
   run: ({ cell, source }) => plainData(page.run(cell, source)),
   prepare: ({ cell }) => page.prepare(cell),
   open: ({ name, content }) => page._open(name, content),
+  describe: ({ link, settings }) => page._describe(link, settings),
   hear: ({ name, content }) => page.hear(name, JSON.stringify(content)),
 };
 

@@ -82,7 +82,8 @@ export class PlayerView extends Surroundings {
     this.head = new Head(this, inspector);
     this.legend = new Legend(this, inspector);
     this.foot = new Foot(this, inspector);
-    this.root.append(calm, this.result.details, this.problem, inspector);
+    this.linkText = h("div", { class: "ds-link-text", role: "status", hidden: true });
+    this.root.append(this.linkText, calm, this.result.details, this.problem, inspector);
     this.setInspecting(false);
     this.root.addEventListener("keydown", (event) => handleKey(this, event));
   }
@@ -141,6 +142,7 @@ export class PlayerView extends Surroundings {
     const changed = first || view.revision !== this.view.revision;
     const otherScene = !first && view.scene !== this.view.scene;
     this.view = view;
+    this.showLinkText();
     this.showProblem();
     const known = this.runs ?? [];
     const same = runs.length === known.length && runs.every((run, i) => run === known[i]);
@@ -253,6 +255,14 @@ export class PlayerView extends Surroundings {
     if (text === this.trouble) return;
     this.trouble = text;
     this.showProblem();
+  }
+
+  /** Show what a link holds that cannot be run. It stays while the reader works on the run below. */
+  showLinkText() {
+    const text = this.view.linkText ?? "";
+    if (text === this.linkText.textContent) return; // or a screen reader would repeat it at each click
+    this.linkText.hidden = !text;
+    this.linkText.textContent = text;
   }
 
   showProblem() {
