@@ -17,9 +17,9 @@ from dsviz.widgets.player import Player
 MAKES_A_PLAYER = re.compile(r"Player\(|Playground|playground|missions\(|phase_diagram|adversary\(")
 
 
-def players_of(notebook, retired=()):
+def players_of(notebook):
     cells = json.loads(notebook.read_text(encoding="utf-8"))["cells"]
-    cells = [cell for cell in (*cells, *retired) if cell["cell_type"] == "code"]
+    cells = [cell for cell in cells if cell["cell_type"] == "code"]
     code = ["".join(cell["source"]) for cell in cells]
     with closing(Session(code, needs(code))) as session:
         for number, cell in enumerate(cells):

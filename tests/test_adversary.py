@@ -3,6 +3,7 @@
 from random import Random
 
 import pytest
+from stored_samples import EARLIER_CHALLENGE, LINKS
 
 from dsviz import adversary
 from dsviz.answers import answer
@@ -191,6 +192,48 @@ def test_a_link_is_followed_in_an_open_player_and_undone(script, futures):
     assert answer("04-quorum/adversary") is None
     player.undo()
     assert player.futures == [(), (CUTS[0],)]
+
+
+@pytest.mark.parametrize("lesson", LINKS["adversary 2"])
+def test_a_stored_link_of_version_2_still_wins(lesson):
+    player = adversary(lesson, link=LINKS["adversary 2"][lesson])
+    assert player.broken
+    assert not player._view["linkText"]
+
+
+def test_a_link_to_an_earlier_challenge_is_shown_and_not_run():
+    player = adversary("04-quorum", link=EARLIER_CHALLENGE)
+    data, _ = player._repr_mimebundle_()
+    for text in (player._view["linkText"], data["text/plain"]):
+        assert "commit 75bfdb57" in text
+        assert "Seed: 1" in text
+        assert all(repr(cut) in text for cut in CUTS)  # which would win today's challenge
+    assert (player.futures, player.broken, answer("04-quorum/adversary")) == ([()], False, None)
+    with pytest.raises(DsvizError, match="it is for 'adversary 04-quorum'"):
+        adversary("03-failover", link=EARLIER_CHALLENGE)
+
+
+def test_an_earlier_link_leaves_the_learners_faults_and_stays_until_the_next_link():
+    player, fault = adversary("04-quorum"), Crash("r1", at=50)
+    player.inject(fault)
+    player.follow(EARLIER_CHALLENGE)
+    assert player.futures == [(), (fault,)]
+    player.undo()
+    assert player.futures == [()]
+    for cut in CUTS:
+        player.inject(cut)
+    assert repr(CUTS[0]) in player._view["linkText"]
+    assert answer("04-quorum/adversary") == 2
+    player.follow(LINKS["adversary 2"]["04-quorum"])
+    assert not player._view["linkText"]
+
+
+def test_an_earlier_link_may_hold_what_todays_challenge_refuses_and_stays_text():
+    link = encoded("adversary 04-quorum", 9, (Pause("<b>", at=20, duration=5),), [], 0, 0)
+    html = adversary("04-quorum", link=link).static()
+    assert "Seed: 9" in html
+    assert "&lt;b&gt;" in html
+    assert "<b>" not in html
 
 
 def test_the_menus_offer_what_is_allowed():

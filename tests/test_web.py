@@ -1,5 +1,6 @@
 """The web edition, as far as no browser is needed: which cells a cell needs, and text as HTML."""
 
+import json
 import re
 import subprocess
 import sys
@@ -7,6 +8,7 @@ from contextlib import closing
 from urllib.parse import unquote
 
 import pytest
+from stored_samples import version1_notebook
 
 from dsviz import Crash
 from dsviz._cells.needs import needs
@@ -16,6 +18,7 @@ from dsviz.draw.export import PLAYER_STYLES
 from dsviz.errors import DsvizError
 from dsviz.web import front_cluster
 from dsviz.web._lab_page import LabPage
+from dsviz.web._opening import opened
 from dsviz.web.app import ROOT, _files
 from dsviz.web.contents import labs_page
 from dsviz.web.front import SEED
@@ -115,6 +118,22 @@ def test_a_labs_diagram_is_a_list_and_its_link_reaches_the_reference():
     assert "sequenceDiagram" not in raft
     assert "00-your-first-node.html#Reference" in raft
     assert 'id="Reference"' in page_of("labs/first.html", first).body
+
+
+def test_only_a_notebook_of_todays_version_is_opened():
+    page = json.loads((ROOT / "labs/04-quorum/04-quorum.ipynb").read_bytes())
+
+    def open_as(notebook, **about):
+        content = json.dumps(notebook | {"metadata": {"dsviz": about}}).encode()
+        return opened(content, "04-quorum.ipynb", page)
+
+    helper = {"cell_type": "code", "source": "class Replica: ...", "metadata": {}}  # an old name
+    for about in ({}, {"lab": "04-quorum"}):
+        assert len(open_as(page | {"cells": [*page["cells"], helper]}, **about)["added"]) == 1
+        with pytest.raises(DsvizError, match="version 1 of this lab"):
+            open_as(version1_notebook(), **about)
+    with pytest.raises(DsvizError, match="version 3"):
+        open_as(page, version=3)
 
 
 def test_without_a_package_the_labs_page_says_how_to_run_from_a_clone():

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from stored_samples import EARLIER_CHALLENGE, LINKS
+
 CELL = """\
 from dsviz import adversary
 from dsviz.lesson import forget
@@ -43,3 +45,20 @@ def test_what_is_not_allowed_is_said_in_the_player(watch: Any) -> None:
     player.page.keyboard.press("Enter")
     player.menu_item("not allowed here").click()
     player.wait_for_text("partition is not allowed here; you can use: crash, power loss")
+
+
+def test_a_link_to_an_earlier_challenge_is_shown_and_todays_is_run(watch: Any) -> None:
+    opened = f'player = adversary("04-quorum", link={EARLIER_CHALLENGE!r})'
+    player = watch(f"from dsviz import Crash, adversary\n{opened}\nplayer")
+    text = player.root.locator(".ds-link-text")
+    for part in ("commit 75bfdb57", "Seed: 1", "Cut('k1', 'r3', at=120, duration=30)"):
+        assert part in text.inner_text()
+    assert player.chips() == []
+    player.run(f"player.follow({LINKS['adversary 2']['04-quorum']!r})")
+    player.wait_for_text("You broke it with 2 faults")
+    text.wait_for(state="hidden")
+    player.run(
+        f"player.reset(); player.inject(Crash('r1', at=50)); player.follow({EARLIER_CHALLENGE!r})"
+    )
+    text.wait_for()
+    assert player.chips() == ["crash replica 1"]

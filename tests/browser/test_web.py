@@ -5,11 +5,13 @@ import io
 import json
 import re
 from pathlib import Path
+from urllib.parse import urlencode
 
 import pytest
 from browser_support import Watched
 from exercises_support import EXERCISES, program_for
 from PIL import Image
+from stored_samples import EARLIER_CHALLENGE, LINKS, STORAGE
 from totals import CARDS
 from web_support import QuietServer, build_site, served
 
@@ -233,22 +235,77 @@ def test_answers_that_the_release_saved_are_there_after_the_rewrite(read, site):
     page.get_by_role("button", name="05 Idempotence, done").wait_for()  # despite a new card
 
 
-def test_an_address_of_a_player_that_was_retired_still_plays(read):
-    page = read("05-idempotence")
-    place = page.locator("#cell-worked-run")
-    assert not place.is_visible()
-    link = encoded("a shop", 1, (), [(Crash("api1", at=30),)], 1, 0)
-    open_as_somebody_else(page, f"{page.url}#cell=worked-run&link={link}")
-    inspected(place).root.get_by_role("tab", name="crash api1").wait_for()
+def test_the_address_of_a_retired_player_is_shown_and_todays_plays(read, site):
+    page = read("04-quorum")
+    page.goto(f"{site}/{LINKS['retired player URL']}")
+    note = page.get_by_role("note", name="Contents of the link")
+    why, _, *contents = note.inner_text().splitlines()
+    assert "no longer has its player, but commit 75bfdb57" in why
+    assert contents == [
+        "Scenario: playground",
+        "Seed: 0",
+        'Settings: {"key":"ignored","again_ms":150,"keeps_ms":2000,"loss_percent":0}',
+        "Faults (original): none",
+        "Faults (what-if 1):",
+        "    Crash('api1', at=30)",
+        "Faults (what-if 2):",
+        "    Crash('api1', at=30)",
+        "    Restart('api1', at=90)",
+        "Shown: what-if 2, compared with what-if 1, at 100 ms",
+    ]
+    assert 0 < note.bounding_box()["y"] < 300
+    page.evaluate("address => { location.href = address; }", f"{site}/{LINKS['player URL']}")
+    place = page.locator("#cell-idea-watch")
+    inspected(place).root.get_by_role("tab", name="crash server at 30").wait_for()
+    place.locator(".ds-now", has_text="40").wait_for()
+    assert not note.count()
 
 
-def test_an_address_of_a_retired_playground_runs_the_earlier_model(read):
-    page = read("05-idempotence")
-    link = encoded("playground", 0, (), [(Crash("api1", at=30),)], 1, 0)
-    open_as_somebody_else(page, f"{page.url}#cell=missions-play&link={link}")
-    inspected(page.locator("#cell-missions-play")).root.get_by_role(
-        "tab", name="crash api1"
-    ).wait_for()
+def test_a_link_without_its_player_stays_text_and_runs_on_no_other(read):
+    page, markup = read("05-idempotence"), "<img src=x onerror=alert(1)>"
+    note = page.get_by_role("note", name="Contents of the link")
+    # A cell without a player, a text, and a second player of a cell that has one.
+    for seed, (id, player) in enumerate([("setup", 0), ("hook", 0), ("idea-watch", 1)]):
+        assert page.locator(f"#cell-{id}").count()
+        link = encoded(markup, seed, (), [(Crash(markup, at=30),)], 1, 0)
+        parts = urlencode({"cell": id, "player": player, "settings": json.dumps({"a": markup})})
+        page.evaluate("hash => { location.hash = hash; }", f"{parts}&link={link}")
+        note.get_by_text(f"Seed: {seed}").wait_for()
+        assert note.inner_text().count(markup) == 3
+        assert not note.locator("*").count()
+    assert not page.locator("#cell-idea-watch .ds-chip", has_text="img").count()
+
+
+def test_a_link_to_an_earlier_challenge_is_shown_above_the_readers_own_faults(read):
+    page = read(ADVERSARY)
+    place = page.locator("#cell-play-04")
+    place.scroll_into_view_if_needed()
+    player = Watched(place)
+    player.node("r1").click()
+    player.menu_item("Crash").click()
+    player.root.locator(".ds-chip", has_text="crash replica 1").wait_for()
+    follow = "link => { location.hash = `cell=play-04&link=${link}`; }"
+    page.evaluate(follow, f"{EARLIER_CHALLENGE}@130")
+    text = place.locator(".ds-link-text", has_text="commit 75bfdb57")
+    for part in ("Seed: 1", "Cut('k1', 'r2', at=120, duration=30)", "at 130 ms"):
+        assert part in text.inner_text()
+    page.wait_for_timeout(1000)  # the player grows, and must not push the text out of the window
+    assert 0 < text.bounding_box()["y"] < 300
+    assert player.chips() == ["crash replica 1"]
+    assert "130" not in place.locator(".ds-now").inner_text()
+    page.evaluate(follow, LINKS["adversary 2"]["04-quorum"])
+    place.get_by_text("You broke it with 2 faults").wait_for()
+    text.wait_for(state="hidden")
+
+
+def test_text_that_was_uncovered_in_a_stored_visit_is_open(read):
+    page = read("03-failover")
+    without_python(page)
+    page.locator("#cell-e1-explain .ds-cover").wait_for()
+    page.evaluate("stored => { Object.assign(localStorage, stored); }", STORAGE)
+    page.reload()
+    page.locator("#cell-e1-timing .ds-cover").wait_for()
+    assert page.get_by_text("Five customers have").is_visible()
 
 
 def keep_answer(page, name):

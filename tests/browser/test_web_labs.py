@@ -14,6 +14,7 @@ from browser_support import Watched
 from labtools import guided_labs
 from other_browsers import opened
 from selenium.webdriver import Keys
+from stored_samples import RELEASED, STORAGE, sample, version1_notebook
 from web_support import ROOT, build_site, code_in, served, type_over
 
 from benchmarks.lab_page import LabPage, checks_of, solution_of
@@ -492,8 +493,6 @@ def test_stop_and_the_time_limit_replace_python_and_name_the_cell(context, site)
 
 
 def test_an_opened_notebook_keeps_its_cells_and_runs_only_when_asked(context, site, tmp_path):
-    import version1
-
     lab = LabPage(context.new_page(), site, SAMPLE)
     first = steps_of(SAMPLE)[0].id
     lab.cell(first).get_by_role("textbox").fill("mine = 1")
@@ -516,19 +515,101 @@ def test_an_opened_notebook_keeps_its_cells_and_runs_only_when_asked(context, si
     sources = [cell.source for cell in nbformat.read(downloaded(lab.page, tmp_path), 4).cells]
     assert sources[1:3] == [marker, note]
 
-    old = labtools.written(tmp_path, version1.notebook(version1.solution().cells), "old.ipynb")
-    lab.choose(old)
-    lab.page.get_by_text("your notebook from an older release").wait_for()
-    lab.wait_for("lab")
-    lesson = lab.page.get_by_role("article").get_by_role("link", name="04 · Quorum").first
+
+def stored_in(page):
+    return page.evaluate("({ ...localStorage })")
+
+
+def with_stored_work(context, site):
+    """Open the lab in a browser that has the sample's drafts."""
+    page = context.new_page()
+    page.goto(f"{site}/labs/index.html")
+    page.evaluate("stored => { Object.assign(localStorage, stored); }", STORAGE)
+    return LabPage(page, site, SAMPLE)
+
+
+def test_a_draft_of_version_1_is_shown_downloaded_and_exported(context, site, tmp_path):
+    without_python(context)
+    lab = with_stored_work(context, site)
+    page = lab.page
+    page.get_by_role("link", name="See your notebook from an older release").click()
+    page.get_by_text("version 1 of this lab, whose checks have been removed").wait_for()
+    article = page.get_by_role("article")
+    assert "commit 75bfdb57" in article.inner_text()
+    assert article.get_by_role("button").all_inner_texts() == ["Download the notebook"]
+    assert not article.locator("img, b, .cm-editor").count()
+    lesson = article.get_by_role("link", name="04 · Quorum").first
     assert lesson.get_attribute("href") == f"{site}/course/{SAMPLE}.html"
-    lab.run("check-all")
-    assert "points from the visible checks" in lab.cell("check-all").inner_text()
-    assert "0/" not in lab.cell("check-all").inner_text()
-    assert grade(read_submission(downloaded(lab.page, tmp_path))).points == 10
-    lab.page.get_by_role("link", name="go to the current lab").click()
-    lab.page.get_by_role("link", name="Continue your notebook from an older release").wait_for()
-    assert "SOLUTION" in code_in(lab.cell(first))
+
+    expected = version1_notebook()
+    sources = [cell["source"] for cell in expected["cells"]]
+    sources[2:3] = [
+        'class Replica(Node):\n    """My <b>own</b> replica."""\n',
+        "helper = 1",
+        "My note <img src=x onerror=alert(1)>",
+    ]
+    shown = article.locator("section").all_text_contents()
+    assert [text.strip() for text in shown[1:]] == [source.strip() for source in sources[1:]]
+    notebook = nbformat.read(downloaded(page, tmp_path), 4)
+    nbformat.validate(notebook)
+    assert [cell.source for cell in notebook.cells] == sources
+    assert [cell.cell_type for cell in notebook.cells[3:5]] == ["code", "markdown"]
+    assert notebook.metadata == expected["metadata"]
+
+    page.get_by_role("link", name="Go to the current lab").click()
+    lab.wait_for("lab")
+    assert code_in(lab.cell("store")) == "mine = 1"
+    assert code_in(page.locator(".cell[id*=added]")) == "added = 2"
+    assert not page.locator(".leftover").count()
+    page.goto(f"{site}/labs/index.html")
+    exported = downloaded(page, tmp_path, "Export my progress")
+    assert json.loads(exported.read_bytes()) == sample("progress.json")
+
+
+def test_without_a_draft_of_version_1_its_address_opens_todays_lab(context, site):
+    without_python(context)
+    lab = LabPage(context.new_page(), site, SAMPLE)
+    lab.page.goto(f"{lab.page.url}?older")
+    lab.wait_for("lab")
+    assert not lab.page.get_by_text("older release").count()
+
+
+def test_a_file_of_version_1_is_refused_and_replaces_nothing(context, site, tmp_path):
+    lab = with_stored_work(context, site)
+    old = version1_notebook()
+    for name, metadata in (("old.ipynb", old["metadata"]), ("bare.ipynb", {})):
+        lab.choose(labtools.written(tmp_path, old | {"metadata": metadata}, name))
+        said = lab.page.locator("#python", has_text=f"{name} is not run because it is version 1")
+        assert "commit 75bfdb57" in said.inner_text()
+    assert code_in(lab.cell("store")) == "mine = 1"
+    assert STORAGE.items() <= stored_in(lab.page).items()
+
+
+def test_stored_progress_is_imported(context, site):
+    page = context.new_page()
+    page.goto(f"{site}/labs/index.html")
+    with page.expect_file_chooser() as chooser:
+        page.get_by_role("button", name="Import progress").click()
+    chooser.value.set_files(RELEASED / "progress.json")
+    page.locator(".transfer", has_text="Imported 1 answer and the code of 6 cells").wait_for()
+    work = {key: text for key, text in STORAGE.items() if re.match(r"dsviz\.(draft|answers)", key)}
+    assert work.items() <= stored_in(page).items()
+
+
+def test_a_stored_reminder_knows_what_was_exported_and_a_download_counts(context, site, tmp_path):
+    without_python(context)
+    context.clock.install(time=json.loads(STORAGE["dsviz.backup"])["quietUntil"] / 1000)
+    page = with_stored_work(context, site).page
+    assert not reminded(page, "48:00:00")
+    page.evaluate("localStorage.removeItem('dsviz.backup')")
+    page.reload()
+    assert reminded(page, "16:00")
+    downloaded(page, tmp_path)
+    assert reminded(page, "02:00:00")  # that file lacks the draft of version 1
+    page.get_by_role("link", name="See your notebook from an older release").click()
+    page.locator(".older-notebook").wait_for()
+    downloaded(page, tmp_path)
+    assert not reminded(page, "48:00:00")
 
 
 def test_the_labs_page_offers_a_package_that_runs_the_notebooks(context, site):
