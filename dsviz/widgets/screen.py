@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from collections.abc import Mapping, Sequence
 from typing import Any
@@ -22,7 +21,7 @@ from dsviz.widgets.guide import Guide
 from dsviz.widgets.links import encoded
 from dsviz.widgets.menus import menus
 from dsviz.widgets.pasting import named, runnable
-from dsviz.widgets.stored import _still, about_strip, iframe
+from dsviz.widgets.stored import _still, about_strip
 from dsviz.widgets.style import style
 from dsviz.widgets.told import NOT_COMPARED, answered, compared, tabs
 
@@ -222,9 +221,6 @@ class Screen(anywidget.AnyWidget):
         return f"Player({self._settings['title']!r}:\n  {'; '.join(parts)})"
 
     def _repr_mimebundle_(self, **kwargs: Any) -> Any:
-        if os.environ.get("DSVIZ_STATIC") == "html":
-            text = repr(self)
-            return {"text/plain": text, "text/html": iframe(self.trace, self.verdicts, text)}, {}
         bundle = super()._repr_mimebundle_(**kwargs)
         if bundle is None:
             return bundle

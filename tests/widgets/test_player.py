@@ -334,14 +334,6 @@ def test_mimebundle_has_widget_text_and_picture(player):
     assert data.get("image/png", b"\x89PNG")[:4] in (b"\x89PNG", "iVBO")
 
 
-def test_static_build_emits_a_sandboxed_page(player, monkeypatch):
-    monkeypatch.setenv("DSVIZ_STATIC", "html")
-    data, _ = player._repr_mimebundle_()
-    assert set(data) == {"text/plain", "text/html"}
-    assert 'sandbox="allow-scripts"' in data["text/html"]
-    assert data == Player(calm(), seed=1)._repr_mimebundle_()[0]
-
-
 def test_a_recorded_trace_plays_but_cannot_be_changed():
     trace = calm().run(1)
     player = Player.of(trace, [all_answered(trace)])
