@@ -29,8 +29,6 @@ settings.load_profile("dsviz")
 
 #: Files whose tests only compute, in their own process, and never look at a clock.
 UNTIMED = (
-    "test_released.py",
-    "test_nodes.py",
     "test_hunts.py",
     "test_hunts_everywhere.py",
     "test_laws.py",

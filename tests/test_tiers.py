@@ -50,7 +50,7 @@ def test_each_test_is_in_one_tier_and_a_skipped_quick_one_runs_again(tmp_path):
     expected = {
         "quick": ["tests/sim/test_new.py::test_new", skipped],
         "extended": ["tests/concepts/04-quorum/test_new.py::test_new", solution],
-        "weekly": ["tests/concepts/04-quorum/test_nodes.py::test_new", f"{solution}_twice"],
+        "weekly": ["tests/concepts/04-quorum/test_missions.py::test_new", f"{solution}_twice"],
     }
     for name in (name for names in expected.values() for name in names):
         path, _, function = name.partition("::")

@@ -13,14 +13,12 @@ from typing import Any
 import anywidget  # the stand-in, as the next one
 import ipywidgets
 
-from dsviz.answers import current
-from dsviz.content import content, lessons
 from dsviz.errors import DsvizError
 from dsviz.web._error_lines import error_lines
 from dsviz.web._loops import watch_loops
 from dsviz.web.session import Output, Session, leave_out_pictures
+from dsviz.widgets._link_text import link_as_text
 from dsviz.widgets.kit.prediction import Outcome
-from dsviz.widgets.kit.progress import counted
 from dsviz.widgets.kit.run_book import RunBook
 from dsviz.widgets.pasting import use_names
 
@@ -93,6 +91,13 @@ class Page:
         except DsvizError as error:
             return json.dumps({"problem": f"{error}."})
 
+    def _describe(self, link: str, settings: str) -> str:
+        """Return what a link holds whose player is not on the page, or "" if it is damaged."""
+        try:
+            return link_as_text(link, "this page no longer has its player", settings)
+        except DsvizError:
+            return ""
+
     def run(self, number: int, source: str | None = None) -> list[Output]:
         """Run a cell, and return what the page has to show for it."""
         shown = self.session.run(number, source)
@@ -119,18 +124,6 @@ class Page:
         if written:
             self._post({"files": written})
         self._keep_answers()
-
-    def progress(self, answers: str) -> dict[str, Any]:
-        """Return how far a reader with these saved answers is in each lesson."""
-        saved = json.loads(answers)
-        found = {slug: counted(content(slug), current(saved, f"{slug}/")) for slug in lessons()}
-        return {
-            slug: {
-                "share": one.share,
-                "parts": [[name, *count] for name, count in vars(one).items()],
-            }
-            for slug, one in found.items()
-        }
 
     def _for_page(self, output: Output) -> Output:
         if output["kind"] != "widget":
