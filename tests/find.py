@@ -15,13 +15,13 @@ from pathlib import Path
 if __name__ == "__main__":
     sys.path.insert(0, str(Path(__file__).parent))
 
+from failure_search import SEEDS, find
 from labtools import answers
 from marked import solution
 
 from dsviz.check.random_search.chaos import USUAL
 from dsviz.grading._lab_data.locations import folder_of, lab_module
 from dsviz.grading.kit.declare import Setting
-from dsviz.grading.kit.find import SEEDS, find
 from dsviz.grading.lab import lab_named
 from dsviz.grading.source import compiled, executed
 

@@ -13,7 +13,7 @@ from dsviz.concepts.consensus import demos, system
 from dsviz.draw.frames import columns, frame
 from dsviz.draw.layout import RING_LEFT, layout
 from dsviz.draw.stage import Stage, spread
-from dsviz.draw.walls import boundary
+from dsviz.draw.walls import _outline
 
 
 def raft():
@@ -42,7 +42,7 @@ def test_peers_stand_in_a_circle_beside_their_client(calm):
 def test_a_tint_covers_the_nodes_and_links_of_its_side_and_no_other_node(calm, side):
     box = (0, 0, 700, 420)
     stage = Stage(None, box, spread(layout(calm.nodes), box, 1.0), {})
-    lines, _ = boundary(stage, side, [name for name in calm.nodes if name not in side])
+    lines = _outline(stage, side, [name for name in calm.nodes if name not in side], None)
 
     def tinted(point):  # a line within another one is a hole
         return sum(Path(line).contains_point(point) for line in lines) % 2

@@ -20,7 +20,7 @@ assert "image/png" in shown
 CHART = """
 from dsviz import charts
 
-charts.graph([("a", "b")]).png()
+charts.bars({"a": 1}).png()
 """
 INTERRUPTED_ONCE = """
 import signal, sys

@@ -27,11 +27,6 @@ class Measure:
     bad: bool | None = None
 
 
-def outcome(trace: Trace, verdicts: Iterable[Any] = ()) -> list[tuple[str, str]]:
-    """Return what clients saw as rows (label, value), in words."""
-    return [(m.label, m.text) for m in measures(trace, verdicts)]
-
-
 def measures(trace: Trace, verdicts: Iterable[Any] = ()) -> list[Measure]:
     """Return the rows of `outcome` with their numbers."""
     data = columns_of(trace)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from itertools import combinations, permutations
-from typing import Any, NamedTuple
+from typing import Any
 
 from dsviz._interrupts import deferred_interrupt
 from dsviz.draw._routes import distance_to_line
@@ -24,21 +24,6 @@ _BAND = 6.0  # px that are tinted on either side of a link
 _GRID = 2.5  # px between the points from which a border is traced
 
 _Edges = Iterable[tuple[str, str]]
-
-
-class Boundary(NamedTuple):
-    """The closed lines of a boundary, and whether they enclose a side, which they always do."""
-
-    lines: list[Any]
-    encloses: bool
-
-
-def boundary(
-    stage: Stage, one: Sequence[str], other: Sequence[str], edges: _Edges | None = None
-) -> Boundary:
-    """Return the outline of the smaller side. Without `edges`, all of its nodes are linked."""
-    inside, outside = sorted((one, other), key=len)
-    return Boundary(_outline(stage, inside, outside, edges), encloses=True)
 
 
 def draw_wall(

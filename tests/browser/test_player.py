@@ -225,8 +225,8 @@ def test_dark_theme(watch: Any) -> None:
 
 
 def test_charts_follow_the_theme(open_notebook: Any) -> None:
-    venn = "charts.venn(write_set=['a'], read_set=['a'], all_nodes=['a'])"
-    page = open_notebook([f"from dsviz import charts\n{venn}", CELL], dark=True)
+    bars = "charts.bars({'a': 1})"
+    page = open_notebook([f"from dsviz import charts\n{bars}", CELL], dark=True)
     Watched(page)
     chart = page.locator(".jp-RenderedImage img")
     assert "invert" in chart.evaluate("e => getComputedStyle(e).filter")

@@ -10,7 +10,7 @@ from dsviz.errors import DsvizError
 from pictures import check, words
 
 CAPTION = "Reader B gets the old value after reader A has already seen the new one."
-LOGS = {"s1": [(1, "x=1"), (2, "x=2")], "s2": [(1, "x=1")]}
+BARS = {"s1": 2, "s2": 1}
 
 
 @pytest.mark.parametrize(
@@ -33,17 +33,17 @@ def test_the_caption_is_the_text_and_the_alt_text_and_is_drawn(draw):
 
 
 def test_the_card_grows_with_a_long_caption():
-    long = charts.logs(LOGS, caption=" ".join([CAPTION] * 6))
+    long = charts.bars(BARS, caption=" ".join([CAPTION] * 6))
     check(long)
-    assert long.size[1] > charts.logs(LOGS, caption=CAPTION).size[1]
+    assert long.size[1] > charts.bars(BARS, caption=CAPTION).size[1]
 
 
 def test_writing_the_generated_caption_gives_the_same_picture():
-    generated = charts.logs(LOGS)
-    assert charts.logs(LOGS, caption=generated.caption).png() == generated.png()
+    generated = charts.bars(BARS)
+    assert charts.bars(BARS, caption=generated.caption).png() == generated.png()
 
 
 @pytest.mark.parametrize("caption", ["", " ", 3])
 def test_a_caption_must_be_text(caption):
     with pytest.raises(DsvizError, match="must be a sentence; leave it out"):
-        charts.logs(LOGS, caption=caption)
+        charts.bars(BARS, caption=caption)

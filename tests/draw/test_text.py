@@ -99,7 +99,7 @@ def test_texts_are_the_same_in_another_process_and_under_another_hash_seed(run):
     code = (
         "import quorum_runs; from dsviz.draw import charts, cluster, spacetime;"
         "run = quorum_runs.inversion().run(seed=0);"
-        "print(cluster.cluster(run, 113)); print(charts.lanes(run));"
+        "print(cluster.cluster(run, 113)); print(charts.history(run));"
         "print(spacetime.spacetime(run))"
     )
     told = [

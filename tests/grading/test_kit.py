@@ -7,6 +7,7 @@ import tomllib
 from dataclasses import replace
 
 import pytest
+from failure_search import broken, find
 from find import main as find_command
 from find import setting_of
 from labtools import CONCEPTS, answers, changes, read_answer
@@ -15,7 +16,6 @@ from marked import solution
 from dsviz.grading.kit import deeds, explain, packed, promises
 from dsviz.grading.kit.answers import answered_otherwise
 from dsviz.grading.kit.difference import difference
-from dsviz.grading.kit.find import broken, find
 from dsviz.grading.lab import all_labs, lab_named
 from dsviz.grading.release import masters
 from dsviz.grading.run import run_check

@@ -51,11 +51,6 @@ HYBRID = (
     _stop("hybrid.higher-timestamp", holds("a", "3,006")),
     _stop("hybrid.converged", _all_hold(2)),
 )
-TOKEN = (
-    _stop("token.token", answered("Alice", "write")),
-    _stop("token.waiting", arrives("read", dst="c"), unless=[sent("ok", src="c")]),
-    _stop("token.fresh-read", answered("Alice", result="hello")),
-)
 RESURRECTED = (
     _stop("resurrected.tombstone", holds("b", "a1 removed")),
     _stop("resurrected.expired", loses("b", "a1 removed")),

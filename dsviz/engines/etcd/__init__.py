@@ -3,7 +3,7 @@
 ::
 
     from dsviz.engines import etcd
-    c = etcd.start_or_transcript()      # three members e1, e2, e3; e1 leads
+    c = etcd.EtcdCluster.open("etcd-quorum")  # three members e1, e2, e3; e1 leads
     c.put("x", 1)
     c.kill("e3")
     c.get("x", via="e2")
@@ -25,23 +25,15 @@ from dsviz.engines.etcd.members import EtcdMembers
 from dsviz.engines.etcd.verbs import EtcdVerbs
 from dsviz.engines.etcd.wal import EtcdWal
 from dsviz.engines.journal import SERIALIZABLE_READ
-from dsviz.engines.live import Live, did, eventually, open_engine
+from dsviz.engines.live import Live, did, eventually
 from dsviz.errors import DsvizError, listed
 
-__all__ = ["EtcdCluster", "available", "start_or_transcript"]
+__all__ = ["EtcdCluster", "available"]
 
 
 def available() -> str | None:
     """Return None when a cluster can be started here, else one sentence that says what to do."""
     return _servers.problem("etcd")
-
-
-def start_or_transcript(recording: str = "etcd-quorum") -> EtcdVerbs:
-    """Return a running cluster or, where none can run, the recorded one after saying so once.
-
-    Raises DsvizError when there is no such recording.
-    """
-    return open_engine(EtcdCluster, recording, {})
 
 
 class EtcdCluster(EtcdWal, Live, EtcdVerbs):

@@ -13,7 +13,7 @@ from dsviz.draw.chart_types import dashboard as chart_dashboard
 from dsviz.draw.plot import Scale, log_ticks, percent, share, ticks
 from dsviz.draw.theme import contrast
 from dsviz.errors import DsvizError
-from dsviz.sim.faults import Crash, PowerLoss, Restart
+from dsviz.sim.faults import PowerLoss, Restart
 from dsviz.sim.latency import WARS
 from dsviz.trace import Trace
 from dsviz.trace._history import History
@@ -67,27 +67,6 @@ def test_a_history_without_times_has_an_axis_of_events(run):
 
 def test_a_crowded_history_leaves_labels_out_instead_of_piling_them_up(strict):
     check(charts.history(strict))
-
-
-@THEMES
-def test_lanes(run, theme):
-    picture = charts.lanes(run, theme=theme)
-    check(picture, 30_000)
-    assert picture.caption == (
-        "During the run, holds[x] takes 2 values. At 500 ms, r1 shows v2; r2 and r3 show v1."
-    )
-    assert words(picture).count("v1") == 3
-
-
-def test_lanes_of_a_crashed_node_and_of_many_values(strict):
-    down = quorum_runs.inversion().run(
-        0, [Crash("r2", at=50), Restart("r2", at=150), Crash("r3", at=60)]
-    )
-    picture = charts.lanes(down)
-    check(picture)
-    assert picture.caption.endswith("r3 is down.")
-    check(charts.lanes(strict))
-    check(charts.lanes(run_of_clients(), node_role="client", shown="doing"))
 
 
 def run_of_clients():
@@ -248,37 +227,6 @@ def test_bars(theme):
 # Sets -----------------------------------------------------------------------------------------
 
 
-@THEMES
-@pytest.mark.parametrize(
-    ("write", "read", "count"),
-    [
-        ("12", "23", 3),
-        ("1", "23", 4),
-        ("1234", "2347", 7),
-        ("123", "123", 3),
-        ("", "", 2),
-        ("12", "", 3),
-    ],
-)
-def test_venn(write, read, count, theme):
-    nodes = [f"r{i}" for i in range(1, count + 1)]
-    picture = charts.venn({f"r{i}" for i in write}, {f"r{i}" for i in read}, nodes, theme=theme)
-    check(picture, 30_000)
-    assert set(nodes) <= set(words(picture))
-
-
-def test_venn_captions():
-    nodes = ["r1", "r2", "r3"]
-    assert str(charts.venn({"r1", "r2"}, {"r2", "r3"}, nodes)) == (
-        "The “last write” set is {r1, r2} and the “read” set is {r2, r3}. They overlap in r2."
-    )
-    picture = charts.venn({"r1"}, {"r3"}, nodes, names=("write of v2", "B's read"))
-    assert str(picture) == (
-        "The “write of v2” set is {r1} and the “B's read” set is {r3}. They do not overlap."
-    )
-    assert "no node in common" in words(picture)
-
-
 # Bad input ------------------------------------------------------------------------------------
 
 
@@ -288,18 +236,11 @@ def test_venn_captions():
         (lambda: charts.history(History([])), "the history is empty"),
         (lambda: charts.availability(Trace("t", 0, 10, {"a": "node"})), "has no operations"),
         (lambda: charts.availability(run_of_clients(), target=1), "between 0 and 1"),
-        (lambda: charts.lanes(run_of_clients(), node_role="leader"), "the roles are client"),
-        (
-            lambda: charts.lanes(run_of_clients(), shown="log"),
-            "not shown by any replica; use holds",
-        ),
         (lambda: charts.cdf({}), "samples is empty"),
         (lambda: charts.cdf({"a": []}), r"samples\['a'\] is empty"),
         (lambda: charts.cdf({"a": [0.0]}), "use log=False"),
         (lambda: charts.heatmap({}), "values is empty"),
         (lambda: charts.heatmap(CELLS, rows=[9]), "is empty"),
-        (lambda: charts.venn({"r9"}, set(), ["r1"]), "write_set: there is no node r9"),
-        (lambda: charts.venn(set(), set(), []), "all_nodes is empty"),
         (lambda: charts.law([1, 2], {"a": [1.0]}), "has 1 values but x has 2"),
         (lambda: charts.law([1], {}), "both empty"),
         (lambda: charts.law([1], {}, {"a": ([1], [1])}), "must be"),

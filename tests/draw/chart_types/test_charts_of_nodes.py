@@ -1,14 +1,11 @@
 """Charts of what nodes hold and own: logs and disks, owners over time, places, series."""
 
-from itertools import pairwise
-
 import pytest
 import quorum_runs
 
-from dsviz import Network, Node, Scenario
+from dsviz import Node
 from dsviz.draw import charts
 from dsviz.draw.chart_types.series import _stairs
-from dsviz.draw.layers import layered
 from dsviz.errors import DsvizError
 from pictures import THEMES, check, words
 
@@ -66,63 +63,6 @@ class Log(Node):
             self.sync()
 
 
-def logged(every, duration, interval=0):
-    nodes = {"c": Writer(every=every), "db": Log(interval=interval)}
-    return Scenario("log", nodes, duration, Network(0.5), sync_ms=5).run(0)
-
-
-@THEMES
-def test_shelves_show_what_only_the_page_cache_knows(theme):
-    run = logged(every=50, duration=2_500, interval=1_000)
-    picture = charts.shelves(run, at=2_499, theme=theme)
-    check(picture, 30_000)
-    assert picture.caption == (
-        "At 2,499 ms, the newest record is 50 and the log is durable up to 40. 10 records are "
-        "only in the page cache, and 10 of them have already been acknowledged."
-    )
-    assert words(picture).count("50") == 2  # told the client, page cache
-    assert words(picture).count("40") == 2  # told the client, on the disk
-
-
-def test_shelves_of_a_log_that_is_all_durable():
-    group = logged(every=50, duration=2_500)
-    assert charts.shelves(group, at=2_480).caption.endswith(
-        "durable up to 50, so every record is on disk."
-    )
-    waits = charts.shelves(group, at=2_452).caption
-    assert waits.endswith("1 record is only in the page cache and has not been acknowledged.")
-    with pytest.raises(DsvizError, match="outside the run"):
-        charts.shelves(group, at=9_999)
-    with pytest.raises(DsvizError, match="has not shown lsn"):
-        charts.shelves(quorum_runs.inversion().run(0), at=10)
-
-
-@THEMES
-def test_buses_take_who_waits(theme):
-    run = logged(every=1, duration=300)
-    picture = charts.buses(run, 100, 150, sync_ms=5, theme=theme)
-    check(picture, 40_000)
-    assert "records in 10 syncs of 5 ms" in picture.caption
-    counts = [int(word) for word in words(picture) if word.isdigit() and int(word) < 100]
-    assert sum(counts) == pytest.approx(50, abs=12)  # a record each ms
-    with pytest.raises(DsvizError, match="no sync of db ends"):
-        charts.buses(run, 1, 2, sync_ms=5)
-
-
-@THEMES
-def test_sectors_of_a_torn_page(theme):
-    old, new, same = b"o" * 512, b"n" * 512, b"=" * 512 * 14
-    picture = charts.sectors(old + same + old, new + same + new, new + same + old, theme=theme)
-    check(picture, 20_000)
-    assert picture.caption == (
-        "The page has 16 sectors, of which 1 is old, 1 is new and 14 are unchanged."
-    )
-    empty = charts.sectors(b"", b"x" * 1024, b"x" * 512 + b"\0" * 512, what="record")
-    assert empty.caption == ("The record has 2 sectors, of which 1 is new and 1 is unwritten.")
-    with pytest.raises(DsvizError, match="nothing was being written"):
-        charts.sectors(b"a", b"", b"")
-
-
 # Owners, logs, places ---------------------------------------------------------------------------
 
 OWNERS = {
@@ -154,62 +94,6 @@ def test_gantt_of_one_owner_and_of_nonsense():
         charts.gantt({"lease": [(5, 1, "a")]}, 10)
 
 
-@THEMES
-def test_logs_show_where_they_differ(theme):
-    entries = {"s1": [(1, "x=1"), (2, "x=9"), (4, "z")], "s2": [(1, "x=1"), (3, "q=7")], "s3": []}
-    picture = charts.logs(entries, {"s1": 1, "s2": 1}, theme=theme)
-    check(picture, 30_000)
-    assert picture.caption == (
-        "The log has 3 entries on s1, 2 entries on s2, and 0 entries on s3. The number of "
-        "committed entries is 1 on s1 and s2. The logs conflict at index 2."
-    )
-    assert {"x=9", "q=7", "4"} <= set(words(picture))
-
-
-def test_long_logs_show_their_ends():
-    log = [(1, f"e{i}") for i in range(40)]
-    picture = charts.logs({"a": log, "b": log[:30]})
-    check(picture, 30_000)
-    assert picture.caption == (
-        "The log has 40 entries on a, and 30 entries on b. No entries conflict."
-    )
-    assert "e39" in words(picture)
-    assert "e0" not in words(picture)
-    with pytest.raises(DsvizError, match="entries is empty"):
-        charts.logs({})
-
-
-@THEMES
-def test_ring_says_who_owns_what(theme):
-    tokens = {0.1: "a", 0.3: "b", 0.45: "c", 0.7: "a", 0.93: "b"}
-    picture = charts.ring(tokens, moved=[(0.45, 0.55)], theme=theme)
-    check(picture, 30_000)
-    assert picture.caption == (
-        "The ring has 3 nodes and 5 tokens. The largest share is 43.0 % (b) and the smallest is"
-        " 15.0 % (c). Ownership changed for 10.0 % of the ring."
-    )
-    assert charts.ring({0.5: "a"}).caption.startswith(
-        "The ring has 1 node and 1 token. The largest share is 100.0 % (a)"
-    )
-    with pytest.raises(DsvizError, match="not a position from 0 to 1"):
-        charts.ring({1.5: "a"})
-    with pytest.raises(DsvizError, match="tokens is empty"):
-        charts.ring({})
-
-
-@THEMES
-def test_levels_say_how_much_is_dead(theme):
-    picture = charts.levels([[(4, 0), (4, 1)], [(30, 6)], [(200, 60)]], theme=theme)
-    check(picture, 30_000)
-    assert picture.caption == (
-        "The store has 4 runs in 3 levels. Of 305 MB, 238 are live and 67 are obsolete, so the "
-        "space amplification is 1.28."
-    )
-    for wrong, said in (([], "runs is empty"), ([[(1, -1)]], "an amount is negative")):
-        with pytest.raises(DsvizError, match=said):
-            charts.levels(wrong)
-
-
 # Owners, matrices, series ------------------------------------------------------------------------
 
 
@@ -225,26 +109,6 @@ def test_gantt_with_epochs_and_marks(theme):
         "The chart shows the owners of 2 rows over time: c1 and c2. There is no owner for a "
         "total of 20 ms, and two owners overlap for 10 ms."
     )
-
-
-@THEMES
-def test_assignment_sets_off_what_moved(theme):
-    before = {"a": ["p-0", "p-1"], "b": ["p-2"]}
-    after = {"a": ["p-0"], "b": ["p-2"], "c": ["p-1"]}
-    picture = charts.assignment(before, after, theme=theme)
-    check(picture)
-    assert picture.caption == (
-        "The partitions are assigned as follows: 1 to a, 1 to b and 1 to c. 1 partition moved "
-        "when c joined."
-    )
-    assert charts.assignment({}, after).caption == (
-        "The partitions are assigned as follows: 1 to a, 1 to b and 1 to c."
-    )
-    assert "Nothing moved" in charts.assignment(after, after).caption
-    with pytest.raises(DsvizError, match="a and b both have p-0"):
-        charts.assignment({}, {"a": ["p-0"], "b": ["p-0"]})
-    wide = {f"m{i}": [f"p-{j}" for j in range(i, 60, 11)] for i in range(11)}
-    check(charts.assignment({}, wide, theme=theme))
 
 
 @THEMES
@@ -291,43 +155,6 @@ def test_a_moment_without_room_for_its_name_is_a_line_in_both_charts():
 # Flags on logs, choices in a plane ---------------------------------------------------------------
 
 
-@THEMES
-def test_flags_on_logs(theme):
-    """Also where they stand close together, at the same place, or before the first place shown."""
-    logs = {
-        "b1": {"end": 994, "high watermark": 964, "on disk": 0},
-        "b2": {"end": 984, "high watermark": 984, "on disk": 983, "committed offset": 980},
-        "b3": {"end": 0},
-    }
-    picture = charts.positions(logs, theme=theme)
-    check(picture)
-    assert {"high watermark 964", "committed offset 980", "end 0"} <= set(words(picture))
-    assert picture.caption.startswith(
-        "On b1, “end” is at 994, “high watermark” is at 964 and “on disk” is at 0. "
-        "On b2, “end” is at 984"
-    )
-    check(charts.positions(logs, start=900, theme=theme))
-    for empty in ({}, {"b1": {}}):
-        with pytest.raises(DsvizError, match="is empty"):
-            charts.positions(empty)
-
-
-@THEMES
-def test_choices_in_a_plane(theme):
-    points = {"one": (99.99, 20), "none": (99.99, 25), "all, min 1": (99.99, 3010), "all": (97, 0)}
-    words_ = {"x_label": "writes accepted, %", "y_label": "records lost"}
-    picture = charts.plane(points, **words_, theme=theme)
-    check(picture)
-    assert set(points) <= set(words(picture))
-    assert picture.caption.endswith(
-        "“one” is at (99.99, 20), “none” is at (99.99, 25), "
-        "“all, min 1” is at (99.99, 3,010) and “all” is at (97, 0)."
-    )
-    check(charts.plane({"alone": (1, 1)}, **words_, theme=theme))
-    with pytest.raises(DsvizError, match="is empty"):
-        charts.plane({}, **words_)
-
-
 # What adds up, what leads where ------------------------------------------------------------------
 
 
@@ -360,70 +187,3 @@ def test_bars_made_of_parts(theme):
 def test_parts_that_cannot_be_drawn(wholes, said):
     with pytest.raises(DsvizError, match=said):
         charts.parts(wholes)
-
-
-@THEMES
-def test_flows_from_place_to_place(theme):
-    moves = {("s1", "s4"): 300, ("s1", "s1"): 700, ("s2", "s2"): 900, ("s2", "s4"): 100}
-    picture = charts.flows(moves, unit="keys", theme=theme)
-    check(picture, 60_000)
-    assert picture.caption == (
-        "400 of 2,000 keys move (20.0 %). That is 300 from s1 to s4 and 100 from s2 to s4."
-    )
-    assert [w for w in words(picture) if w[0] == "s"] == ["s1", "s2", "s1", "s2", "s4"]
-    assert {"1,000", "700", "900", "400"} <= set(words(picture))
-    assert charts.flows({("a", "a"): 3}).caption == "0 of 3 move (0 %)."
-    for bad in ({("a", "b"): 0}, {("a", "b"): 2, ("a", "a"): -1}):
-        with pytest.raises(DsvizError, match="0 or more, and not all 0"):
-            charts.flows(bad)
-
-
-TRANSACTION = {
-    ("empty", "ongoing"): "begin",
-    ("ongoing", "ongoing"): "add",
-    ("ongoing", "committing"): "commit",
-    ("ongoing", "aborting"): "abort",
-    ("committing", "done"): "markers",
-    ("aborting", "done"): "markers",
-    ("done", "ongoing"): "next",
-}
-
-
-@THEMES
-def test_a_graph_of_states(theme):
-    lit = ["committing", ("ongoing", "committing")]
-    picture = charts.graph(TRANSACTION, lit=lit, flags={"ongoing": "t2"}, theme=theme)
-    check(picture)
-    assert {"empty", "committing", "begin", "add", "next", "t2"} <= set(words(picture))
-    assert picture.caption.startswith(
-        "Arrows lead from empty to ongoing (begin), from ongoing to ongoing (add)"
-    )
-    assert picture.caption.endswith("highlights “committing”. The label “t2” is on “ongoing”.")
-    check(charts.graph([("a", "a")], theme=theme))
-
-
-def test_what_no_graph_has():
-    with pytest.raises(DsvizError, match="edges is empty"):
-        charts.graph([])
-    with pytest.raises(DsvizError, match="'x' is not a node of this graph; the nodes are a and b"):
-        charts.graph([("a", "b")], flags={"x": "HEAD"})
-
-
-def test_arrows_lead_to_the_right_but_for_one_that_closes_a_circle():
-    columns, ways = layered(TRANSACTION)
-    column = {stop: i for i, stops in enumerate(columns) for stop in stops}
-    back = [edge for edge in TRANSACTION if column[edge[0]] > column[edge[1]]]
-    assert back == [("done", "ongoing")]
-    for edge, way in ways.items():
-        assert (way[0], way[-1]) == edge
-        steps = [abs(column[a] - column[b]) for a, b in pairwise(way)]
-        assert steps == [0] if edge[0] == edge[1] else set(steps) == {1}, "a stop in each column"
-
-
-def test_no_arrow_crosses_another_where_none_has_to():
-    edges = ("sa", "sb", "ay", "bx", "by", "az", "ze", "xe", "ye")
-    columns, _ = layered([(start, end) for start, end in edges])
-    assert len(columns) == 4
-    row = {name: i for names in columns for i, name in enumerate(names)}
-    between = [(row[start], row[end]) for start, end in edges if start in "ab"]
-    assert not [1 for a, b in between for c, d in between if a < c and b > d]

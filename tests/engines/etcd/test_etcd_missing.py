@@ -27,7 +27,7 @@ def test_without_the_server_the_install_command_is_named(no_server):
 
 
 def test_without_the_server_the_same_cells_run_on_the_recording(no_server, capsys):
-    c = etcd.start_or_transcript()
+    c = etcd.EtcdCluster.open("etcd-quorum")
     said = capsys.readouterr().out
     assert said.count("\n") == 1
     assert "recorded from etcd 3.5.1, because" in said
@@ -72,7 +72,7 @@ def test_a_binary_for_another_machine_is_told_apart_and_the_recording_steps_in(
     monkeypatch.setenv("DSVIZ_ETCD", str(binary))
     with pytest.raises(DsvizError, match=r"cannot run on this machine.*set DSVIZ_ETCD"):
         EtcdCluster()
-    assert etcd.start_or_transcript().recorded
+    assert etcd.EtcdCluster.open("etcd-quorum").recorded
     assert "cannot run on this machine" in capsys.readouterr().out
 
 
