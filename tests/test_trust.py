@@ -71,7 +71,7 @@ def test_a_notebook_from_someone_else_is_not_signed(course, capsys, place, chang
 def test_the_list_in_a_learners_folder_cannot_vouch_for_a_notebook(course):
     changed_copy(course / LESSON, course / LESSON, with_script)
     digest = hashlib.sha256((course / LESSON).read_bytes()).hexdigest()
-    (course / own_copy.LIST).write_text(json.dumps({LESSON: digest}))
+    (course / own_copy.MANIFEST).write_text(json.dumps({LESSON: digest}))
     trust.sign_notebooks(course)
     assert not trusted(course / LESSON)
 

@@ -31,7 +31,6 @@ from dsviz.draw.outcome import (
     event_words,
     first_divergence,
     measures,
-    outcome,
 )
 from dsviz.draw.standing import STANDINGS, status_at
 from dsviz.trace import Trace
@@ -39,7 +38,7 @@ from dsviz.trace import Trace
 __all__ = [
     "FATES", "STEPS", "Divergence", "Frame", "LinkView", "Measure", "MessageView", "NodeView",
     "OperationView", "as_json", "chip", "columns", "columns_of", "compare", "event_words",
-    "first_divergence", "frame", "in_flight", "keep_beside", "key_moments", "measures", "outcome",
+    "first_divergence", "frame", "in_flight", "keep_beside", "key_moments", "measures",
     "places_of", "tidy",
 ]  # fmt: skip
 

@@ -25,7 +25,6 @@ from dsviz.draw.frames import (
     frame,
     key_moments,
     measures,
-    outcome,
 )
 from dsviz.draw.labels import attribute_text, lines_of, message_label, short
 from dsviz.draw.layout import layout
@@ -248,7 +247,7 @@ def test_key_moments_of_an_empty_run():
 
 
 def test_outcome_in_words(trace):
-    rows = dict(outcome(trace, [all_answered(trace)]))
+    rows = {row.label: row.text for row in measures(trace, [all_answered(trace)])}
     history = trace.history()
     assert rows["successful operations"] == str(sum(op.status == "ok" for op in history))
     assert rows["unknown outcomes"] == str(sum(op.status == "info" for op in history))
@@ -259,7 +258,7 @@ def test_outcome_in_words(trace):
 
 def test_a_moment_in_the_outcome_is_rounded_as_the_player_rounds_it(trace):
     at = Verdict("fine", "violated", "It is not.", at=60.7852)
-    assert dict(outcome(trace, [at]))["fine"] == "violated at 60.8 ms"
+    assert {row.label: row.text for row in measures(trace, [at])}["fine"] == "violated at 60.8 ms"
 
 
 def test_two_futures_are_compared():
