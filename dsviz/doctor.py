@@ -34,6 +34,7 @@ WHO_ARE_YOU = (
 )
 # A kernel that writes one of these names means "the Python that starts me".
 ANY_PYTHON = {"python", "python3", f"python3.{sys.version_info.minor}"}
+MODULES = {"pillow": "PIL", "beautifulsoup4": "bs4"}
 CHROMIUMS = (
     "chromium",
     "chromium-browser",
@@ -173,7 +174,7 @@ def check_package(need: Need) -> Finding:
         advice = f"run `{sys.executable} -m pip install --upgrade {need.name}`"
         return Finding(need.name, "old", f"{version}, needs {need.oldest}", advice)
     try:
-        importlib.import_module("PIL" if need.name == "pillow" else need.name.replace("-", "_"))
+        importlib.import_module(MODULES.get(need.name, need.name.replace("-", "_")))
     except Exception as error:  # a broken binary can raise anything
         advice = "remove the environment with `make clean` and run `make course` again"
         return Finding(need.name, "broken", f"{version}: {_first_line(error)}", advice)
