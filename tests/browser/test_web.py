@@ -223,7 +223,7 @@ def test_quiz_and_missions_are_kept_and_the_map_knows(read, site):
 def test_answers_that_the_release_saved_are_there_after_the_rewrite(read, site):
     page = read("05-idempotence")
     saved = (ROOT / "tests/released/answers-9be3350.json").read_text(encoding="utf-8")
-    page.evaluate("saved => localStorage.setItem('dsviz.answers', saved)", saved)
+    page.evaluate("saved => { localStorage['dsviz.answers'] = saved; }", saved)
     page.reload()
     assert json.loads(saved)["05-idempotence/E2"] == "neither"
     shown = {"e2-predict": "Saved: Neither", "quiz": "2 of 2 correct"}
@@ -448,8 +448,8 @@ def test_drafts_of_an_earlier_release_are_kept(read):
     first = page.locator(".cell").first
     page.evaluate(
         """id => {
-            sessionStorage.setItem(`dsviz.code ${location.pathname} ${id}`, "in_a_tab = 1");
-            localStorage.setItem("dsviz.draft course/04-quorum gone", '{"source": "<b>old</b>"}');
+            sessionStorage[`dsviz.code ${location.pathname} ${id}`] = "in_a_tab = 1";
+            localStorage["dsviz.draft course/04-quorum gone"] = '{"source": "<b>old</b>"}';
         }""",
         first.get_attribute("id"),
     )

@@ -27,6 +27,11 @@ SOLVED = read_submission(solution_of(FIRST_LAB)).cells
 PLACEHOLDER = "raise NotImplementedError"
 BLOCK = re.compile(r"### BEGIN SOLUTION\n(.*?)\n *### END SOLUTION", re.DOTALL)
 VERDICT = ("title", "sentences", "rows", "details", "note")
+FILL_STORAGE = """() => {
+    for (let size = 1 << 23, key = 0; size; size >>= 1) {
+        try { localStorage.setItem(key++, "x".repeat(size)); } catch {}
+    }
+}"""
 
 #: Runs a notebook's code in IPython up to its complete check, and prints that check's outcome.
 IN_IPYTHON = """
@@ -397,18 +402,121 @@ def test_an_export_ends_the_reminder_in_other_tabs_and_an_import_brings_none(
     assert not reminded(page, "48:00:00")
 
 
-def test_editions_share_their_drafts_unless_their_origins_differ(context, built, tmp_path):
+@pytest.fixture
+def editions(context, built, tmp_path):
+    """The addresses of three editions on one host, the last of which is above the others."""
     without_python(context)
+    host = tmp_path / "host"
+    host.mkdir()
+    for path in (built / "course-site").iterdir():
+        (host / path.name).symlink_to(path)
     for name in ("fall", "spring"):
-        (tmp_path / name).symlink_to(built / "course-site")
-    with served(tmp_path) as origin, served(tmp_path) as other:
-        fall, spring, elsewhere = (
-            LabPage(context.new_page(), address, FIRST_LAB).cell("reply")
-            for address in (f"{origin}/fall", f"{origin}/spring", f"{other}/fall")
-        )
-        fall.get_by_role("textbox").fill("shared = 1")
-        spring.get_by_text("shared").wait_for()
-        assert PLACEHOLDER in code_in(elsewhere)
+        (host / name).symlink_to(built / "course-site")
+    with served(host) as origin:
+        yield f"{origin}/fall", f"{origin}/spring", origin
+
+
+def work_in(context, edition, folder):
+    with context.new_page() as page:
+        page.goto(f"{edition}/labs/index.html")
+        return json.loads(downloaded(page, folder, "Export my progress").read_bytes())
+
+
+def answer_in(page, answers):
+    """Save all answers, as the page does when Python reports them."""
+    page.evaluate(
+        """async text => {
+            const { keepAnswers, loadAnswers } = await import("../../app/answers.js");
+            loadAnswers();
+            keepAnswers(text);
+        }""",
+        json.dumps(answers),
+    )
+
+
+def import_progress(page, content, said):
+    with page.expect_file_chooser() as chooser:
+        page.get_by_role("button", name="Import progress").click()
+    file = {"name": "p.json", "mimeType": "text/plain", "buffer": json.dumps(content).encode()}
+    chooser.value.set_files(file)
+    page.locator(".transfer", has_text=said).wait_for()
+
+
+def test_editions_on_one_host_keep_their_work_apart(context, editions, tmp_path):
+    labs = [LabPage(context.new_page(), edition, FIRST_LAB) for edition in editions]
+    for number, lab in enumerate(labs):
+        assert PLACEHOLDER in code_in(lab.cell("reply"))
+        lab.cell("reply").get_by_role("textbox").fill(f"mine = {number}")
+        answer_in(lab.page, {"both": number, f"only {number}": True})
+    for number, edition in enumerate(editions):
+        work = work_in(context, edition, tmp_path)
+        assert work["answers"] == {"both": number, f"only {number}": True}
+        assert list(work["drafts"].values()) == [{"source": f"mine = {number}"}]
+        assert code_in(labs[number].cell("reply")) == f"mine = {number}"
+    owners = {key.partition(" ")[0] for key in stored_in(labs[0].page)}
+    assert owners == {"/fall/", "/spring/", "/"}  # the theme's keys too
+
+
+def test_stored_work_is_in_every_edition_until_it_is_reset_there(context, editions, tmp_path):
+    fall, spring, _ = editions
+    lab, progress = with_stored_work(context, fall), sample("progress.json")
+    assert work_in(context, fall, tmp_path) == progress
+    answer_dialog(lab.page, accept=True)
+    lab.cell("store").get_by_role("button", name="Reset").click()
+    answer_in(lab.page, {})
+    lab.page.goto(f"{fall}/labs/index.html")
+    import_progress(lab.page, progress | {"answers": {"new": 1}, "drafts": {}}, "Imported 1 answer")
+    assert "mine" not in code_in(LabPage(lab.page, fall, SAMPLE).cell("store"))
+    drafts = {name: one for name, one in progress["drafts"].items() if not name.endswith(" store")}
+    assert work_in(context, fall, tmp_path) == progress | {"answers": {"new": 1}, "drafts": drafts}
+    assert code_in(LabPage(lab.page, spring, SAMPLE).cell("store")) == "mine = 1"
+    assert work_in(context, spring, tmp_path) == progress
+
+
+def test_work_from_a_tab_of_an_earlier_release_still_arrives(context, site, tmp_path):
+    without_python(context)
+    lab = with_stored_work(context, site)
+    answer_in(lab.page, {"new": 1})
+    earlier = context.new_page()
+    earlier.goto(f"{site}/app/licenses.txt")  # it has none of today's scripts
+    write = "([key, value]) => localStorage.setItem(key, JSON.stringify(value))"
+    earlier.evaluate(write, [f"dsviz.draft labs/{SAMPLE}/{SAMPLE} store", {"source": "late = 1"}])
+    earlier.evaluate(write, ["dsviz.answers", {"04-quorum/adversary": 2, "late": 1}])
+    lab.cell("store").get_by_text("late").wait_for()
+    assert work_in(context, site, tmp_path)["answers"] == {"new": 1, "late": 1}
+
+
+def test_stored_work_survives_a_full_storage_and_a_failed_import(context, site, tmp_path):
+    without_python(context)
+    page, progress = context.new_page(), sample("progress.json")
+    page.goto(f"{site}/app/licenses.txt")
+    page.evaluate(
+        "stored => { Object.assign(localStorage, stored, { room: 'x'.repeat(300) }); }", STORAGE
+    )
+    page.evaluate(FILL_STORAGE)
+    page.evaluate("delete localStorage.room")
+    page.goto(f"{site}/labs/index.html")
+    drafts = {
+        f"labs/{SAMPLE}/{SAMPLE}?older :notebook": {"source": ""},
+        "a b": {"source": "x" * 999},
+    }
+    answer_dialog(page, accept=True)
+    import_progress(page, progress | {"drafts": drafts}, "nothing was imported")
+    assert work_in(context, site, tmp_path) == progress
+
+
+def test_stored_keys_of_an_edition_are_read_by_that_edition_only(context, editions, tmp_path):
+    fall, spring, _ = editions
+    page, progress = context.new_page(), sample("progress.json")
+    page.goto(f"{fall}/app/licenses.txt")
+    stored = STORAGE | sample("local-storage-2.json")
+    page.evaluate("stored => { Object.assign(localStorage, stored); }", stored)
+    assert work_in(context, spring, tmp_path) == progress
+    del progress["drafts"][f"labs/{SAMPLE}/{SAMPLE} store"]
+    progress["drafts"]["course/04-quorum setup"] = {"source": "x = 1"}
+    assert work_in(context, fall, tmp_path) == progress | {
+        "answers": {"04-quorum/E1": {"choice": "b"}}
+    }
 
 
 def test_two_tabs_share_their_drafts_and_progress_moves_to_another_browser(
@@ -459,11 +567,7 @@ def test_two_tabs_share_their_drafts_and_progress_moves_to_another_browser(
 def test_a_browser_that_refuses_to_save_says_so_at_once(context, site, tmp_path):
     without_python(context)
     lab = LabPage(context.new_page(), site, FIRST_LAB)
-    lab.page.evaluate("""() => {
-        for (let size = 1 << 23, key = 0; size; size >>= 1) {
-            try { localStorage.setItem(key++, "x".repeat(size)); } catch {}
-        }
-    }""")
+    lab.page.evaluate(FILL_STORAGE)
     lab.cell("reply").get_by_role("textbox").fill("unsaved = 1")
     lab.page.locator("#python", has_text="not saving your code").wait_for()
     assert "unsaved = 1" in downloaded(lab.page, tmp_path).read_text(encoding="utf-8")
@@ -582,6 +686,9 @@ def test_a_file_of_version_1_is_refused_and_replaces_nothing(context, site, tmp_
         said = lab.page.locator("#python", has_text=f"{name} is not run because it is version 1")
         assert "commit 75bfdb57" in said.inner_text()
     assert code_in(lab.cell("store")) == "mine = 1"
+    read = "keys => keys.map(key => localStorage.getItem(key))"
+    work = {key: text for key, text in STORAGE.items() if key != "dsviz.backup"}
+    assert lab.page.evaluate(read, list(work)) == list(work.values())
     assert STORAGE.items() <= stored_in(lab.page).items()
 
 
@@ -593,7 +700,8 @@ def test_stored_progress_is_imported(context, site):
     chooser.value.set_files(RELEASED / "progress.json")
     page.locator(".transfer", has_text="Imported 1 answer and the code of 6 cells").wait_for()
     work = {key: text for key, text in STORAGE.items() if re.match(r"dsviz\.(draft|answers)", key)}
-    assert work.items() <= stored_in(page).items()
+    expected = {f"/course-site/ {key}": text for key, text in work.items()}
+    assert expected.items() <= stored_in(page).items()
 
 
 def test_a_stored_reminder_knows_what_was_exported_and_a_download_counts(context, site, tmp_path):

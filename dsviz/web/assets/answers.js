@@ -3,13 +3,27 @@
 export const ANSWERS = "dsviz.answers";
 let copy = {};
 
+function entriesIn(text) {
+  try {
+    return { ...JSON.parse(text) };
+  } catch {
+    return {}; // the key is missing, or holds something else
+  }
+}
+
+/** A tab of an earlier release may still add answers to the key without a path. See theme.js. */
+const earlierAnswers = () => entriesIn(localStorage[ANSWERS]);
+
 /** Return the answers of all pages. */
 export function storedAnswers() {
-  try {
-    return { ...JSON.parse(localStorage.getItem(ANSWERS)) };
-  } catch {
-    return {}; // storage is switched off, or holds something else
-  }
+  const all = { ...earlierAnswers(), ...entriesIn(localStorage.getItem(ANSWERS)) };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== null));
+}
+
+/** Return the text to store for these answers. A null keeps an earlier one from coming back. */
+export function answersText(all) {
+  const removed = Object.keys(earlierAnswers()).filter((name) => all[name] === undefined);
+  return JSON.stringify({ ...all, ...Object.fromEntries(removed.map((name) => [name, null])) });
 }
 
 /** Return what Python starts with, as JSON. */
@@ -39,7 +53,7 @@ export function changeAnswers(changes) {
 
 function store(all) {
   try {
-    localStorage.setItem(ANSWERS, JSON.stringify(all));
+    localStorage.setItem(ANSWERS, answersText(all));
     if (localStorage.getItem(ANSWERS) === null) return false; // the stand-in from theme.js
   } catch {
     return false;

@@ -10,6 +10,10 @@ const REFUSED = "This browser is not saving your code, because its storage is fu
 /** This page's path within the site. Some servers also serve it without ".html". */
 export const PAGE = location.pathname.slice(ROOT.length).replace(/\.html$/, "") || "index";
 
+/** The start of this site's real keys, which theme.js adds. */
+export const SITE = `${ROOT} `;
+const withoutSite = (key) => (key.startsWith(SITE) ? key.slice(SITE.length) : key);
+
 const unsaved = new Set();
 addEventListener("beforeunload", (event) => unsaved.size && event.preventDefault());
 
@@ -29,7 +33,7 @@ export const isDraft = (value) => typeof value?.source === "string";
 /** Return the drafts whose keys begin with `prefix`, by the rest of the key. */
 export function storedDrafts(prefix = PREFIX) {
   const found = new Map();
-  for (const key of Object.keys(localStorage).filter((one) => one.startsWith(prefix)).sort()) {
+  for (const key of Object.keys(localStorage).map(withoutSite).filter((one) => one.startsWith(prefix)).sort()) {
     try {
       const draft = JSON.parse(localStorage.getItem(key));
       if (isDraft(draft)) found.set(key.slice(prefix.length), draft);
@@ -79,7 +83,7 @@ export class Drafts {
   /** Call `listener` whenever another tab may have changed a draft. A tab that was frozen misses
       the storage event, so it also looks when it comes back. */
   watch(listener) {
-    addEventListener("storage", ({ key }) => key?.startsWith(this.prefix) && listener());
+    addEventListener("storage", ({ key }) => key && withoutSite(key).startsWith(this.prefix) && listener());
     addEventListener("pageshow", ({ persisted }) => persisted && listener());
     document.addEventListener("resume", listener);
   }

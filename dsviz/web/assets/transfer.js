@@ -1,9 +1,9 @@
 // Exports all answers and drafts as one file, and imports such a file. See docs/formats.md.
 
-import { ANSWERS } from "./answers.js";
+import { ANSWERS, answersText } from "./answers.js";
 import { markExported, storedWork } from "./backup.js";
 import { chooseFile, counted, download } from "./dom.js";
-import { isDraft, PREFIX, store } from "./drafts.js";
+import { isDraft, PREFIX, SITE, store } from "./drafts.js";
 
 const VERSION = 1;
 const MAX_BYTES = 50e6; // ten times what browsers store for a site
@@ -50,10 +50,14 @@ async function importProgress(file) {
   const replace = !different || confirm(`The file and this browser differ in ${different}. Choose OK to use the file's version, or Cancel to keep this browser's and import only the rest.`);
   const taken = (part) => Object.entries(theirs[part]).filter(([name]) => replace || !Object.hasOwn(ours[part], name));
   const writes = taken("drafts").map(([name, draft]) => [PREFIX + name, JSON.stringify(draft)]);
-  writes.push([ANSWERS, JSON.stringify({ ...ours.answers, ...Object.fromEntries(taken("answers")) })]);
-  const before = writes.map(([key]) => [key, localStorage.getItem(key)]);
+  writes.push([ANSWERS, answersText({ ...ours.answers, ...Object.fromEntries(taken("answers")) })]);
+  // The real keys are restored, because a full storage has no room to copy an earlier release's.
+  const before = writes.map(([key]) => [SITE + key, localStorage[SITE + key]]);
   if (!writes.every(([key, text]) => store(key, text))) {
-    for (const [key, text] of before.reverse()) store(key, text);
+    for (const [key, text] of before.reverse()) {
+      if (text === undefined) delete localStorage[key];
+      else localStorage[key] = text;
+    }
     throw new Error("The browser's storage is full or blocked, so nothing was imported. Allow this site to store data, and try again.");
   }
   markExported(theirs);
