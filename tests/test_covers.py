@@ -69,7 +69,7 @@ def test_nothing_is_covered_without_a_folded_output(above):
 
 
 def test_the_table_is_up_to_date_and_each_title_names_one_notebook():
-    table = _covers.table(shipped.notebooks())
+    table = _covers.table(shipped.own_notebooks())
     assert _covers.TABLE.read_text(encoding="utf-8") == table, (
         "run python -m dsviz.shipped NOTEBOOK"
     )

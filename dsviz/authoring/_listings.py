@@ -23,7 +23,8 @@ _TABLE = "| Lesson | What it teaches | Minutes | Lab |\n|---|---|---|---|\n"
 def generated() -> Iterator[tuple[Path, str]]:
     """Yield each file with the text that it should have."""
     course, times = shipped.ROOT / "course", {}
-    for slug in all_slugs():
+    own = shipped.own_notebooks()
+    for slug in (one for one in all_slugs() if course / f"{one}.ipynb" in own):
         times[slug], deeper = minutes(read(slug))
         said = f"{times[slug]} minutes for the core path, and {deeper} minutes more"
         path = course / f"{slug}.ipynb"

@@ -1,6 +1,6 @@
 """Run the notebooks and store their outputs, ready to be compared and read.
 
-``python -m dsviz.authoring`` runs every notebook of course/ and solutions/;
+``python -m dsviz.authoring`` runs the course's own notebooks in course/ and solutions/;
 ``python -m dsviz.authoring course/04-quorum.ipynb`` runs that one. What is stored is only what a
 reader needs: no widget state (it blanks static pages), no time stamps, no kernel details.
 """
@@ -139,11 +139,10 @@ def main(arguments: list[str]) -> int:
             print(f"{path} is generated: edit and run the one in solutions/, then `make labs`")
             return 2
     if not paths:
-        places = (
-            "course/*.ipynb", "course/deep-dives/*/*.ipynb", "course/games/*.ipynb",
-            "course/on-your-own/*.ipynb", "solutions/*/*.ipynb",
-        )  # fmt: skip
-        paths = sorted(path for place in places for path in root.glob(place))
+        own = shipped.own_notebooks()
+        labs = [path for path in own if path.is_relative_to(shipped.ROOT / "labs")]
+        solutions = [shipped.ROOT / "solutions" / path.parent.name / path.name for path in labs]
+        paths = sorted({*own, *solutions} - {*labs})
     for path in paths:
         execute(path)
         shipped.record([path])

@@ -158,8 +158,8 @@ def main(arguments: list[str]) -> int:
         print(path.relative_to(ROOT))
         if path.suffix == ".ipynb":
             execute(path)
-            shipped.record([path])
-    shipped.record(release(ROOT / "solutions", ROOT / "labs"))
+            shipped.record([path], add=True)
+    shipped.record(release(ROOT / "solutions", ROOT / "labs"), add=True)
     print(f"labs/{slug}/{slug}.ipynb\n\nNow write it: `make lint` lists what is left.")
     return 0
 

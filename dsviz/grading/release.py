@@ -99,18 +99,18 @@ def configuration(source: Path, release: Path) -> Config:
 def release(source: Path, target: Path) -> list[Path]:
     """Cut every lab below `source` into `target`, and return the files written.
 
-    A lab of `target` that has no master any more is removed. Raises DsvizError when nbgrader
-    refuses a master, with what it said.
+    Only the notebook of a lab that the package declares is cut. A lab of `target` that has no
+    master any more is removed. Raises DsvizError when nbgrader refuses a master, with what it said.
     """
     with tempfile.TemporaryDirectory() as scratch:
         made = Path(scratch) / "release"
         config = configuration(source, made)
-        labs = sorted(path.parent.name for path in source.glob("*/*.ipynb"))
-        for lab in dict.fromkeys(labs):
+        labs = [lab for lab in sorted(all_labs()) if (source / lab / f"{lab}.ipynb").is_file()]
+        for lab in labs:
             _cut(lab, config, source)
         for stale in set(_folders(target)) - set(labs):
             _remove_lab(target / stale)
-        return [_moved(path, made, target) for path in sorted(made.rglob("*")) if path.is_file()]
+        return [_moved(made / lab / f"{lab}.ipynb", made, target) for lab in labs]
 
 
 def _remove_lab(folder: Path) -> None:
@@ -125,7 +125,7 @@ def _remove_lab(folder: Path) -> None:
 
 def _cut(lab: str, config: Config, source: Path) -> None:
     course = CourseDirectory(config=config, root=str(source.parent))
-    course.assignment_id = lab
+    course.assignment_id = course.notebook_id = lab
     converter = GenerateAssignment(coursedir=course, config=config)
     said: list[str] = []
     converter.log = _listener(said)
@@ -178,7 +178,7 @@ def main() -> int:
     written = release(ROOT / "solutions", ROOT / "labs")
     for path in written:
         print(path.relative_to(ROOT))
-    shipped.record(written)
+    shipped.record(written, add=True)
     pack()
     return 0
 

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from html import escape
 from pathlib import Path
 
+from dsviz import shipped
 from dsviz._prose import counted
 from dsviz.content._installation import notebooks_of
 from dsviz.errors import DsvizError
@@ -46,9 +47,11 @@ def notebooks(names: Sequence[str] = ()) -> dict[str, Path]:
     """Return the notebooks with one of `names` in their path, keyed by the name of their deck."""
     course = notebooks_of("course")
     lessons = [path for path in sorted(course.glob("[0-9][0-9]-*.ipynb")) if path.name[:2] != "00"]
+    own = shipped.own_notebooks(course.parent)
     paths = {
         path.relative_to(course).with_suffix("").as_posix(): path
         for path in (*lessons, *sorted(course.glob("deep-dives/*/*.ipynb")))
+        if path in own
     }
     if not paths:
         raise DsvizError(

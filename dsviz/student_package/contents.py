@@ -124,7 +124,7 @@ def _notebooks() -> dict[str, bytes]:
             )
         files[f"dsviz/notebooks/{name}"] = data
     course = notebooks_of("course")
-    for path in sorted((course / "figures").glob("*.svg")):
+    for path in shipped.own_figures(course.parent):
         files[f"dsviz/notebooks/course/{path.relative_to(course).as_posix()}"] = path.read_bytes()
     return files
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
+from dsviz import shipped
 from dsviz.answers._options import released
 from dsviz.content import Content, Question, _practice_keys, content, lessons
 from dsviz.content._steps import progress_key, steps_of
 from dsviz.oncall._pages import pages, solved_key
-from dsviz.web.app import ROOT
 
 
 def progress_table() -> dict[str, Any]:
@@ -18,7 +18,7 @@ def progress_table() -> dict[str, Any]:
 
 def _steps_table() -> dict[str, list[str]]:
     """Return the names under which each lab's passed steps are saved, and the solved causes."""
-    labs = (path.name for path in sorted(ROOT.glob("labs/*/")))
+    labs = (path.stem for path in shipped.own_notebooks() if path.match("labs/*/*"))
     steps = {slug: [progress_key(slug, step) for step in steps_of(slug)] for slug in labs}
     causes = [solved_key(page, cause) for page in pages().values() for cause in page.causes]
     return steps | {"on-call": causes}
