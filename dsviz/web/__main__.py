@@ -16,7 +16,7 @@ from dsviz.web.build import _ClassSite, build
 def main() -> int:
     """Build what the command line names."""
     parser = argparse.ArgumentParser(prog="python -m dsviz.web", description=__doc__)
-    parser.add_argument("folder", type=Path, help="output folder; its contents are replaced")
+    parser.add_argument("folder", type=Path, help="a new or empty folder, or an earlier build")
     parser.add_argument("names", nargs="*", help="only build notebooks whose path contains this")
     parser.add_argument(
         "--class",

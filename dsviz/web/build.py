@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 import os
-import shutil
 import sys
 import time
 from collections.abc import Sequence
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
 from dsviz import shipped
+from dsviz._files import write_atomically
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
 from dsviz.student_package import build_student_package
 from dsviz.student_package.contents import student_files
 from dsviz.student_package.wheel import FILENAME
+from dsviz.web._folder import replace_site, replaceable_files
 from dsviz.web._lab_page import LabPage
-from dsviz.web._offline import UNFINISHED, added_files, building, is_for_the_host, stamp
+from dsviz.web._offline import stamp
 from dsviz.web.app import ROOT, write_app
 from dsviz.web.book import write_book
 from dsviz.web.contents import _accessibility_page, labs_page
@@ -54,44 +56,61 @@ def build(folder: Path, names: Sequence[str] = (), _class: _ClassSite | None = N
     """
     started = time.monotonic()
     leave_out_pictures()
-    os.environ["DSVIZ_HOME"] = str(folder.resolve() / "nobody")  # not the builder's own answers
-    notebooks = [path for path in _notebooks() if not names or any(n in str(path) for n in names)]
-    student = None
-    if _class is not None:  # an instructor's copy of a notebook may hold solutions
-        student, known = student_files(*_class), shipped.fingerprints()
-        notebooks = [path for path in notebooks if path.relative_to(ROOT).as_posix() in known]
+    own = shipped.own_notebooks()
+    for path in sorted(set(shipped.notebooks()) - set(own)):
+        print(f"Left out {path.relative_to(ROOT)}: it is not part of the course.", file=sys.stderr)
+    paths = {path.relative_to(ROOT).as_posix(): path for path in own}
+    notebooks = [paths[one] for one in paths if not names or any(name in one for name in names)]
     if not notebooks:
-        raise DsvizError(f"no notebook has {' or '.join(names)} in its path")
-    built = [one for one in concepts() if ROOT / f"course/{one.slug}.ipynb" in notebooks]
-    sheets = review_pages(built)  # first, so that a lesson that lacks a part is reported at once
-    _empty(folder)
-    with building(folder):
-        downloads = write_app(folder / "app", student)
-        with_grader = downloads | {"grader.zip": (folder / "app/grader.zip").stat().st_size}
-        megabytes = round(sum(downloads.values()) / 1e6, 1)
-        front = _page(front_page(megabytes), FRONT, folder, downloads)
-        lessons = []
-        for number, path in enumerate(notebooks, 1):
-            print(f"[{number}/{len(notebooks)}] {_address(path)}", file=sys.stderr)
-            if path.is_relative_to(ROOT / "labs"):
-                lessons.append(_page(LabPage(path), _address(path), folder, with_grader))
-            else:
-                lessons.append(_page(Lesson(path), _address(path), folder, downloads))
-        shutil.copytree(ROOT / "course/figures", folder / "course/figures")
-        glossary = glossary_page()
-        pages = [front, *lessons, *sheets, glossary, _accessibility_page()]
-        if labs := [page for page in lessons if page.address.startswith("labs/")]:
-            pages.append(labs_page(labs, _write_package(folder / "labs", _class)))
-        write_book(pages, folder)
-        # The front page and the review sheets only repeat what the lessons say.
-        write_index([*lessons, by_term(glossary)], folder / "search")
-        (folder / "app/service-worker.js").rename(folder / "service-worker.js")
-        stamp(folder)
-    size = sum(file.stat().st_size for file in folder.rglob("*") if file.is_file()) / 1e6
+        raise DsvizError(f"none of the course's notebooks has {' or '.join(names)} in its path")
+    for_class = _class is not None
+    try:
+        replaceable_files(folder, for_class)
+        # A build that fails or is interrupted leaves the earlier site as it was.
+        with TemporaryDirectory() as scratch:
+            os.environ["DSVIZ_HOME"] = str(Path(scratch, "nobody"))  # not the builder's own answers
+            site = Path(scratch, "site")
+            pages, megabytes = _write_site(site, notebooks, _class)
+            size = sum(file.stat().st_size for file in site.rglob("*") if file.is_file()) / 1e6
+            replace_site(folder, site, for_class)
+    except OSError as error:
+        raise DsvizError(f"cannot build the site in {folder}: {error}") from None
     return (
-        f"{len(pages)} pages in {folder}: {size:.0f} MB. A reader loads {megabytes} MB once, "
+        f"{pages} pages in {folder}: {size:.0f} MB. A reader loads {megabytes} MB once, "
         f"for Python. Built in {time.monotonic() - started:.0f} s."
     )
+
+
+def _write_site(
+    folder: Path, notebooks: list[Path], _class: _ClassSite | None
+) -> tuple[int, float]:
+    """Write a site into a new folder; return its number of pages, and the megabytes of Python."""
+    student = None if _class is None else student_files(*_class)
+    built = [one for one in concepts() if ROOT / f"course/{one.slug}.ipynb" in notebooks]
+    sheets = review_pages(built)  # first, so that a lesson that lacks a part is reported at once
+    downloads = write_app(folder / "app", student)
+    with_grader = downloads | {"grader.zip": (folder / "app/grader.zip").stat().st_size}
+    megabytes = round(sum(downloads.values()) / 1e6, 1)
+    front = _page(front_page(megabytes), FRONT, folder, downloads)
+    lessons = []
+    for number, path in enumerate(notebooks, 1):
+        print(f"[{number}/{len(notebooks)}] {_address(path)}", file=sys.stderr)
+        if path.is_relative_to(ROOT / "labs"):
+            lessons.append(_page(LabPage(path), _address(path), folder, with_grader))
+        else:
+            lessons.append(_page(Lesson(path), _address(path), folder, downloads))
+    for figure in shipped.own_figures():
+        write_atomically(folder / figure.relative_to(ROOT), figure.read_bytes())
+    glossary = glossary_page()
+    pages = [front, *lessons, *sheets, glossary, _accessibility_page()]
+    if labs := [page for page in lessons if page.address.startswith("labs/")]:
+        pages.append(labs_page(labs, _write_package(folder / "labs", _class)))
+    write_book(pages, folder)
+    # The front page and the review sheets only repeat what the lessons say.
+    write_index([*lessons, by_term(glossary)], folder / "search")
+    (folder / "app/service-worker.js").rename(folder / "service-worker.js")
+    stamp(folder)
+    return len(pages), megabytes
 
 
 def _write_package(folder: Path, for_class: _ClassSite | None) -> str:
@@ -99,43 +118,15 @@ def _write_package(folder: Path, for_class: _ClassSite | None) -> str:
     try:
         build_student_package(folder, *for_class or ())
     except DsvizError as error:  # an author who previews an edited notebook still needs the site
+        if for_class:  # its labs page would send students to the repository, which has solutions
+            raise
         print(f"Warning: the site will not offer the course's package: {error}", file=sys.stderr)
         return ""
     return FILENAME
 
 
-def _notebooks() -> list[Path]:
-    kinds = ("course/*.ipynb", "course/*/**/*.ipynb", "labs/*/*.ipynb")
-    found = [path for kind in kinds for path in sorted(ROOT.glob(kind))]
-    return [path for path in found if ".ipynb_checkpoints" not in path.parts]
-
-
 def _address(notebook: Path) -> str:
     return notebook.relative_to(ROOT).with_suffix(".html").as_posix()
-
-
-def _empty(folder: Path) -> None:
-    """Make room. A folder that holds something else is not touched."""
-    folder.mkdir(parents=True, exist_ok=True)
-    old = [path for path in folder.iterdir() if not is_for_the_host(path.name)]
-    # A Next.js project has an app/page.js too.
-    assets = ("page.js", "python.js", "widgets.js", "worker.js")
-    is_site = all((folder / "app" / name).exists() for name in assets)
-    if old and not is_site and not (folder / UNFINISHED).exists():
-        raise DsvizError(f"{folder} is not empty, and holds no site: name another folder")
-    if added := added_files(folder):
-        if "app/page.js" in added:
-            raise DsvizError(
-                f"{folder} holds a site without a list of its files, so yours cannot be told from "
-                "them: delete the folder, or name another one"
-            )
-        raise DsvizError(f"{folder / added[0]} is not part of the site: move it, and build again")
-    for path in old:
-        if path.is_dir() and not path.is_symlink():
-            shutil.rmtree(path)
-        else:
-            path.unlink()
-    (folder / ".nojekyll").touch()  # or GitHub Pages leaves out _static/
 
 
 def _page(lesson: Lesson, address: str, site: Path, downloads: dict[str, int]) -> Page:
