@@ -55,7 +55,10 @@ def test_a_build_replaces_the_earlier_one_and_keeps_what_the_host_needs(site, ne
     kept = {".git/HEAD", "CNAME", "app/.htaccess"}
     for name in kept:
         write(site / name)
+    for name in (".git/refs", "course/without-files"):
+        (site / name).mkdir()
     replace_site(site, new, for_class=False)
+    assert (site / ".git/refs").is_dir()
     assert set(contents(site)) == {*contents(new), *kept, ".nojekyll"}
     assert contents(new).items() <= contents(site).items()
     assert not (site / "course").exists()

@@ -50,9 +50,10 @@ def replace_site(folder: Path, site: Path, for_class: bool) -> None:
     for file in old:
         if file != folder / MANIFEST:
             file.unlink()
-        for parent in file.relative_to(folder).parents[:-1]:
-            with suppress(OSError):  # it is not empty yet
-                (folder / parent).rmdir()
+    for path in sorted(folder.glob("*/**/"), reverse=True):
+        if not any(part.startswith(".") for part in path.relative_to(folder).parts):
+            with suppress(OSError):  # it is not empty
+                path.rmdir()
     for file in sorted(_files_in(site), key=lambda one: one != site / MANIFEST):
         write_atomically(folder / file.relative_to(site), file.read_bytes())
     (folder / ".nojekyll").touch()  # or GitHub Pages leaves out _static/
