@@ -22,7 +22,7 @@ GROUND = {
 }  # fmt: skip
 MAY_IMPORT = {
     "_interrupts": set(),
-    "_files": set(),
+    "_files": {"errors"},
     "_prose": set(),
     "errors": {"_prose"},
     "views": set(),

@@ -6,11 +6,11 @@ variable ``DSVIZ_HOME`` names.
 
 from __future__ import annotations
 
-import os
 from functools import cache
 from pathlib import Path
 from typing import Any
 
+from dsviz._files import data_folder
 from dsviz.answers._answer_file import AnswerFile
 from dsviz.answers._options import in_current_wording
 
@@ -50,12 +50,7 @@ def forget(prefix: str = "") -> int:
 
 
 def _file() -> Path:
-    folder = os.environ.get("DSVIZ_HOME")
-    if folder:
-        return Path(folder) / "answers.json"
-    from platformdirs import user_data_path
-
-    return user_data_path("dsviz") / "answers.json"
+    return data_folder() / "answers.json"
 
 
 @cache

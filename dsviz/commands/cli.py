@@ -7,6 +7,7 @@ stderr says why. Where the question is whether all is well (doctor, hunt, replay
 from __future__ import annotations
 
 import argparse
+import errno
 import os
 import sys
 from collections.abc import Sequence
@@ -63,14 +64,25 @@ def main(argv: Sequence[str] | None = None) -> int:
         print(f"dsviz {args.command}: interrupted", file=sys.stderr)
         return 128 + 2  # as if SIGINT had ended it
     except BrokenPipeError:  # `… | head` has read enough: nothing may be written at the end either
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        _discard_output()
         return 128 + 13  # as if SIGPIPE had ended it
     except OSError as error:
-        if error.filename is None:  # no file that somebody named
-            raise
-        said = f"{error.filename}: {error.strerror}"
+        said = error.strerror or str(error)
+        if error.filename is not None:
+            said = f"{error.filename}: {said}"
+        if error.errno in (errno.ENOSPC, errno.EDQUOT):
+            said += "; free some space, and run the command again"
+        try:
+            sys.stdout.flush()
+        except OSError:  # the output itself goes to the full disk
+            _discard_output()
     print(f"dsviz {args.command}: {said}", file=sys.stderr)
     return 2
+
+
+def _discard_output() -> None:
+    """Keep Python from failing again when it flushes stdout at its exit."""
+    os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
 
 
 # The options of `course`: all others are JupyterLab's.
