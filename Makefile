@@ -80,7 +80,7 @@ help:
 	@echo "make new       begins a lesson: most of its files from templates, as in LESSON=25-your-topic"
 	@echo "make site      builds the web edition into build/site: static pages for any web server"
 	@echo "make bench     measures the simulator and the judges beside their peers, into build/bench.json"
-	@echo "make clean     removes $(VENV) and every cache, and nothing in $(COPY)/"
+	@echo "make clean     removes $(VENV) and every cache, but not $(COPY)/ or build/site"
 	@echo
 	@echo "Choose a Python:    make course PYTHON=python3.13"
 	@echo "On a server:        make course ARGS=\"--no-browser --port 8899\""
@@ -159,9 +159,11 @@ bench: $(BENCH)
 # The prerequisite stops `make -f` in another project's folder.
 clean: dsviz/lab_settings.json
 	@$(if $(LENT)$(FOREIGN),echo "$(VENV) is not this folder's environment: it was left alone.",rm -rf "$(VENV)")
-	@rm -rf .pytest_cache .ruff_cache .mypy_cache .hypothesis build dist *.egg-info
+	@rm -rf .pytest_cache .ruff_cache .mypy_cache .hypothesis *.egg-info
+	@rm -rf build/lib build/bdist.* build/bench.json build/skipped-tests.txt
+	@rmdir build 2>/dev/null || [ ! -d build ] || echo "The rest of build/ may have files of yours: it was left alone."
 	@for folder in benchmarks course dsviz labs solutions tests; do [ ! -d $$folder ] \
-	  || find $$folder \( -name __pycache__ -o -name .ipynb_checkpoints \) -prune -exec rm -rf {} +; done
+	  || find $$folder -name __pycache__ -prune -exec rm -rf {} +; done
 
 # ---- the environment ------------------------------------------------------------------------
 

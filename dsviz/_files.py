@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import os
-from contextlib import suppress
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from hashlib import sha256
 from pathlib import Path
 
@@ -42,18 +44,18 @@ def write_atomically(path: Path, content: bytes | str) -> None:
 def check_output(path: Path) -> None:
     """Raise DsvizError if writing to `path` would destroy something. Call it before the work.
 
-    A file may be replaced if it is empty, or still has what `write_output` last put there.
+    A file may be replaced if it is empty, or has a name and content that `write_output` gave it.
     """
     if path.is_dir():
         raise DsvizError(f"{path} is a folder: name a file")
     if not path.is_file() or not (content := path.read_bytes()):
         return
     with suppress(OSError):
-        if _receipt(path).read_bytes() == sha256(content).digest():
+        if _receipt(path, content).exists():
             return
     raise DsvizError(
-        f"{path} already exists, and is not a file that dsviz has written there, or was changed "
-        "since: move or delete it, or choose another name"
+        f"{path} already exists, and dsviz did not write it, or it was changed since: move or "
+        "delete it, or choose another name"
     )
 
 
@@ -70,7 +72,9 @@ def write_output(path: Path, content: bytes | str) -> None:
 def record_output(path: Path) -> None:
     """Let a later command replace a file that has just been written, unless it is changed."""
     with suppress(OSError):  # without a receipt, that command refuses, which loses nothing
-        write_atomically(_receipt(path), sha256(path.read_bytes()).digest())
+        receipt = _receipt(path, path.read_bytes())
+        receipt.parent.mkdir(parents=True, exist_ok=True)
+        receipt.touch()
 
 
 def private_folder(path: Path, *, adopt: bool = False) -> None:
@@ -90,11 +94,34 @@ def private_folder(path: Path, *, adopt: bool = False) -> None:
         write_atomically(ignore, "*\n")
 
 
+@contextmanager
+def new_folder(path: Path, advice: str) -> Iterator[None]:
+    """Create a folder for its owner alone, and take back what the block wrote there if it fails.
+
+    Raises DsvizError with the `advice` unless the folder is new or empty.
+    """
+    is_new = not path.exists()
+    if not is_new and any(path.iterdir()):
+        raise DsvizError(f"{path} is not empty: {advice}")
+    path.mkdir(mode=0o700, parents=True, exist_ok=True)
+    try:
+        path.chmod(0o700)
+        yield
+    except BaseException:  # including an interrupt
+        with suppress(OSError):
+            for entry in list(path.iterdir()):
+                shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
+            if is_new:
+                path.rmdir()
+        raise
+
+
 def _encoded(content: bytes | str) -> bytes:
     # A file name in the text may have surrogates.
     return content.encode(errors="backslashreplace") if isinstance(content, str) else content
 
 
-def _receipt(path: Path) -> Path:
-    """Return where an output's hash is kept. Beside the output, it would litter their folders."""
-    return data_folder() / "written" / sha256(os.fsencode(path.resolve())).hexdigest()
+def _receipt(path: Path, content: bytes) -> Path:
+    """Return the empty file that marks an output as ours, even after its folder has moved."""
+    digest = sha256(os.fsencode(path.resolve().name) + b"\0" + content)
+    return data_folder() / "written" / digest.hexdigest()

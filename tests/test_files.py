@@ -36,6 +36,11 @@ def test_a_copy_of_an_output_and_a_folder_are_refused(tmp_path):
             check_output(path)
 
 
+def test_an_output_is_recognized_after_its_folder_has_moved(tmp_path):
+    write_output(tmp_path / "old/run.html", "first")
+    write_output((tmp_path / "old").rename(tmp_path / "new") / "run.html", "second")
+
+
 def test_a_link_and_a_pipe_stay_what_they_are(tmp_path):
     (tmp_path / "link").symlink_to("target")
     write_output(tmp_path / "link", "text")

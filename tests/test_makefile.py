@@ -165,6 +165,17 @@ def test_wheels_fails_if_a_platform_lacks_a_wheel(checkouts):
     assert "no wheel for x86_64-apple-darwin" in make(checkouts / "main", "wheels").stderr
 
 
+def test_clean_removes_only_what_make_has_written(checkouts):
+    main = checkouts / "main"
+    theirs = ("build/site/.git/HEAD", "build/notes", "dist/mine", "labs/.ipynb_checkpoints/a.ipynb")
+    for name in (*theirs, "build/bench.json", "build/lib/a.py"):
+        (main / name).parent.mkdir(parents=True, exist_ok=True)
+        (main / name).touch()
+    assert make(main, "clean").returncode == 0
+    assert all((main / name).exists() for name in theirs)
+    assert sorted(os.listdir(main / "build")) == ["notes", "site"]
+
+
 def test_clean_touches_nothing_in_the_learners_copy(checkouts):
     main = checkouts / "main"
     names = ("my-course/labs/.ipynb_checkpoints", "my-course/__pycache__", "dsviz/__pycache__")

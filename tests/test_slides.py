@@ -102,6 +102,16 @@ def test_a_second_build_adds_to_the_folder_and_its_index(folder, tmp_path):
     assert (copy / "plan.txt").read_text() == "mine"
 
 
+@pytest.mark.parametrize("name", ["04-quorum.html", "index.html", "assets/slides.css"])
+def test_an_edited_file_stops_the_build_before_it_writes(folder, tmp_path, name):
+    copy = shutil.copytree(folder, tmp_path / "copy")
+    (copy / name).write_text("mine")
+    before = {path: path.stat().st_mtime_ns for path in copy.rglob("*")}
+    with pytest.raises(DsvizError, match="was edited"):
+        make_slides(copy, [NO_PLAYERS, "04-quorum"])
+    assert {path: path.stat().st_mtime_ns for path in copy.rglob("*")} == before
+
+
 def test_without_npm_the_error_says_what_to_do(tmp_path, monkeypatch):
     monkeypatch.setattr(reveal, "cached_package", lambda: tmp_path / "reveal.tgz")
     (tmp_path / "reveal.tgz").write_bytes(b"a damaged download")

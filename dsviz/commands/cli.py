@@ -30,7 +30,7 @@ examples:
   python -m dsviz judge history.jsonl other.log             check histories for linearizability
   python -m dsviz grade labs/04-quorum/04-quorum.ipynb      grade a lab
   python -m dsviz grade class.zip --roster roster.csv       grade a class into its gradebook
-  python -m dsviz exam 1-11 --forms 30 --secret FILE        generate an exam
+  python -m dsviz exam 1-11 --title Midterm --forms 30      generate an exam
   python -m dsviz slides 04-quorum                          generate slides for a lesson
   python -m dsviz hunt quorum --seeds 500                   search for a run that fails a check
   python -m dsviz replay found.json                         replay a run that hunt found
@@ -519,9 +519,14 @@ def _classroom(args: argparse.Namespace) -> int:
 
 
 def _student_package(args: argparse.Namespace) -> int:
+    from dsviz._files import check_output, record_output
     from dsviz.student_package import build_student_package
+    from dsviz.student_package.wheel import FILENAME
 
-    print(build_student_package(args.folder, args.hints, args.solutions))
+    check_output(args.folder / FILENAME)
+    said = build_student_package(args.folder, args.hints, args.solutions)
+    record_output(args.folder / FILENAME)
+    print(said)
     return 0
 
 

@@ -14,6 +14,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from dsviz._files import check_output
 from dsviz.check.random_search.found import Found
 from dsviz.concepts._targets import Target, variants_of
 from dsviz.errors import DsvizError
@@ -118,6 +119,11 @@ def replay(path: Path, save: Path | None = None) -> int:
     what ``hunt --json`` wrote, or the JSON lines of any trace. Raises DsvizError for a file that
     is neither, or that cannot be read, and after printing a run whose model is gone.
     """
+    if save is not None:
+        from dsviz.draw.export import _check_name
+
+        _check_name(save)
+        check_output(save)
     text = read_text(path)
     if text.startswith('{"dsviz"'):
         trace = Trace.from_jsonl(text)
@@ -151,9 +157,10 @@ def replay(path: Path, save: Path | None = None) -> int:
 
 def _save(trace: Trace, verdicts: list[Any], path: Path | None) -> None:
     if path is not None:
-        from dsviz.draw.export import save
+        from dsviz.draw.export import _save_output
 
-        print(f"saved {save(trace, path, verdicts)}")
+        _save_output(trace, path, verdicts)
+        print(f"saved {path}")
 
 
 def _runs(path: Path, text: str) -> list[dict[str, Any]]:

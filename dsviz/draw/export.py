@@ -6,8 +6,10 @@ from collections.abc import Iterable
 from functools import cache
 from html import escape
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 
+from dsviz._files import write_output
 from dsviz.draw.columns import as_json, columns
 from dsviz.draw.layout import _layout_of
 from dsviz.draw.outcome import compare, measures
@@ -82,8 +84,7 @@ def save(trace: Trace, path: str | Path, verdicts: Iterable[Any] = (), theme: st
     Raises DsvizError for another ending and for a folder that does not exist.
     """
     path, verdicts = Path(path), list(verdicts)
-    if not path.parent.is_dir():
-        raise DsvizError(f"path={str(path)!r}: there is no folder {str(path.parent)!r}")
+    _check_name(path)
     still = "light" if theme == "auto" else theme
     if path.suffix == ".html":
         to_html(trace, path, verdicts, theme)
@@ -97,11 +98,23 @@ def save(trace: Trace, path: str | Path, verdicts: Iterable[Any] = (), theme: st
         film_strip(trace, verdicts, theme=still).save(path)
     elif path.suffix == ".txt":
         path.write_text(trace.transcript(), encoding="utf-8")
-    elif path.suffix == ".jsonl":
-        path.write_text(trace.to_jsonl(), encoding="utf-8")
     else:
-        raise DsvizError(f"path={str(path)!r} must end in .html, .gif, .png, .txt or .jsonl")
+        path.write_text(trace.to_jsonl(), encoding="utf-8")
     return path
+
+
+def _check_name(path: Path) -> None:
+    if not path.parent.is_dir():
+        raise DsvizError(f"path={str(path)!r}: there is no folder {str(path.parent)!r}")
+    if path.suffix not in (".html", ".gif", ".png", ".txt", ".jsonl"):
+        raise DsvizError(f"path={str(path)!r} must end in .html, .gif, .png, .txt or .jsonl")
+
+
+def _save_output(trace: Trace, path: Path, verdicts: Iterable[Any] = ()) -> None:
+    """Like `save`, for a command: all or nothing, and never over somebody else's file."""
+    _check_name(path)
+    with TemporaryDirectory() as scratch:
+        write_output(path, save(trace, Path(scratch, path.name), verdicts).read_bytes())
 
 
 def page(title: str, data: Any, path: str | Path | None = None) -> str:

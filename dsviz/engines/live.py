@@ -288,5 +288,6 @@ def open_engine(engine: type[Live], recording: str, options: dict[str, Any]) -> 
 def _recorded(engine: type[Live], real: Face, name: str, options: dict, folder: str) -> Face:
     place = Path(str(replay.FOLDER)) if folder == "1" else Path(folder)
     place.mkdir(parents=True, exist_ok=True)
-    (place / f"{name}.txt").unlink(missing_ok=True)
+    if folder == "1":  # in any other folder, that file is not ours
+        (place / f"{name}.txt").unlink(missing_ok=True)
     return replay.recorder_class(engine.face)(real, place / f"{name}.jsonl", options)

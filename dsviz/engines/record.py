@@ -11,8 +11,10 @@ import os
 import sys
 from collections.abc import Iterable
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from dsviz import engines
+from dsviz._files import check_output, write_atomically, write_output
 from dsviz.engines import replay
 from dsviz.engines.live import RECORD
 from dsviz.engines.replay import recorder_class
@@ -42,18 +44,28 @@ def record_notebook(notebook: Path, folder: Path | None = None) -> int:
     They go into the package, or into `folder`. The notebook itself is not written. Raises
     DsvizError when it cannot be run.
     """
-    folder = Path(str(replay.FOLDER)) if folder is None else folder.resolve()
-    before = _stamps(folder)
-    try:
-        _run_notebook(notebook, folder)
-    except ImportError as error:
-        raise DsvizError(
-            f"{error.name} is needed to run notebooks but is not installed: run pip install "
-            "nbclient"
-        ) from None
-    changed = [name for name, stamp in _stamps(folder).items() if before.get(name) != stamp]
-    print("\n".join(f"recorded {name}" for name in changed) or "no engine ran in it")
-    return 0 if changed else 1
+    package = Path(str(replay.FOLDER)).resolve()
+    folder = package if folder is None else folder.resolve()
+    # Which files it makes is known only afterward, and a notebook that fails must replace none.
+    with TemporaryDirectory() as scratch:
+        try:
+            _run_notebook(notebook, Path(scratch))
+        except ImportError as error:
+            raise DsvizError(
+                f"{error.name} is needed to run notebooks but is not installed: run pip install "
+                "nbclient"
+            ) from None
+        made = {folder / file.name: file.read_bytes() for file in sorted(Path(scratch).iterdir())}
+    for path in made if folder != package else ():
+        check_output(path)
+    for path, content in made.items():
+        if folder == package:
+            write_atomically(path, content)
+            path.with_suffix(".txt").unlink(missing_ok=True)  # the text of an earlier session
+        else:
+            write_output(path, content)
+    print("\n".join(f"recorded {path.stem}" for path in made) or "no engine ran in it")
+    return 0 if made else 1
 
 
 def _run_notebook(notebook: Path, folder: Path) -> None:
@@ -78,10 +90,6 @@ def _run_notebook(notebook: Path, folder: Path) -> None:
         ) from None
     finally:
         del os.environ[RECORD]
-
-
-def _stamps(folder: Path) -> dict[str, int]:
-    return {file.stem: file.stat().st_mtime_ns for file in sorted(folder.glob("*.jsonl"))}
 
 
 if __name__ == "__main__":

@@ -72,7 +72,7 @@ def _lock_disk(path: Path, files: ExitStack) -> int:
 
     try:
         path.parent.mkdir(parents=True, exist_ok=True)
-        lock = files.enter_context(path.with_suffix(".lock").open("wb"))
+        lock = files.enter_context(path.with_suffix(".lock").open("ab"))  # never truncates
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         raise DsvizError(f"another cluster is using {path}; stop that one first") from None

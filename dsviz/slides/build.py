@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import json
-import shutil
 import time
 from collections.abc import Sequence
 from html import escape
 from pathlib import Path
 
+from dsviz._files import check_output, write_output
 from dsviz._prose import counted
 from dsviz.content._installation import notebooks_of
 from dsviz.errors import DsvizError
@@ -19,6 +19,7 @@ from dsviz.slides.reveal import reveal_files
 
 #: The titles of the decks in a folder. It also marks the folder as one that may be written to.
 TITLES = "assets/decks.json"
+SHARED = ("slides.css", "slides.js", "player.html")
 
 
 def build(folder: Path, names: Sequence[str]) -> str:
@@ -27,7 +28,9 @@ def build(folder: Path, names: Sequence[str]) -> str:
     chosen = notebooks(names)
     try:
         titles = _earlier_decks(folder)
-        _write_shared(folder, reveal_files(), titles)
+        reveal = reveal_files()
+        _check_files(folder, [*reveal, *SHARED], [*chosen])
+        _write_shared(folder, reveal, titles)
         slides = 0
         for name, path in chosen.items():
             titles[name], count = _write_deck(folder, name, path)
@@ -73,7 +76,8 @@ def notebooks(names: Sequence[str] = ()) -> dict[str, Path]:
 
 def _earlier_decks(folder: Path) -> dict[str, str]:
     """Return the titles of the decks in a folder; refuse a folder that holds something else."""
-    if not folder.exists() or (folder.is_dir() and not any(folder.iterdir())):
+    # A build that could not write its first file has left only an empty assets/.
+    if not folder.is_file() and all(path == folder / "assets" for path in folder.rglob("*")):
         return {}
     try:
         titles = json.loads((folder / TITLES).read_text("utf-8"))
@@ -86,33 +90,44 @@ def _earlier_decks(folder: Path) -> dict[str, str]:
     return {name: title for name, title in titles.items() if (folder / f"{name}.html").exists()}
 
 
+def _check_files(folder: Path, assets: list[str], decks: list[str]) -> None:
+    """Refuse before anything is written, if somebody has edited a file that would be replaced."""
+    names = ["index.html", TITLES, *(f"assets/{name}" for name in assets)]
+    for name in [*names, *(f"{deck}.html" for deck in decks)]:
+        try:
+            check_output(folder / name)
+        except DsvizError:
+            raise DsvizError(
+                f"{folder / name} was edited, or comes from another installation. Choose a new "
+                f"folder, or delete {folder} if you do not need it."
+            ) from None
+
+
 def _write_shared(folder: Path, reveal: dict[str, bytes], titles: dict[str, str]) -> None:
     assets = folder / "assets"
-    assets.mkdir(parents=True, exist_ok=True)
     _write_index(folder, titles)  # first, so that an interrupted build can be repeated
     for name, content in reveal.items():
-        (assets / name).write_bytes(content)
+        write_output(assets / name, content)
     for name in ("slides.css", "slides.js"):
-        shutil.copyfile(ASSETS / name, assets / name)
-    (assets / "player.html").write_text(player_page(ASSETS), "utf-8")
+        write_output(assets / name, (ASSETS / name).read_bytes())
+    write_output(assets / "player.html", player_page(ASSETS))
 
 
 def _write_deck(folder: Path, name: str, path: Path) -> tuple[str, int]:
     """Write one deck, and return its title and the number of its slides."""
     notebook = Notebook(path, name)
     slides = notebook._slides()
-    (folder / "assets" / name).mkdir(exist_ok=True)
     for file, content in notebook.files.items():
-        (folder / "assets" / name / file).write_bytes(content)
-    (folder / f"{name}.html").write_text(to_reveal(notebook.title, slides), "utf-8")
+        write_output(folder / "assets" / name / file, content)
+    write_output(folder / f"{name}.html", to_reveal(notebook.title, slides))
     return notebook.title, len(slides)
 
 
 def _write_index(folder: Path, titles: dict[str, str]) -> None:
-    (folder / TITLES).write_text(json.dumps(titles, indent=1, sort_keys=True) + "\n", "utf-8")
+    write_output(folder / TITLES, json.dumps(titles, indent=1, sort_keys=True) + "\n")
     links = "\n".join(
         f'<li><a href="{escape(name)}.html">{escape(title)}</a></li>'
         for name, title in sorted(titles.items())
     )
     page = (ASSETS / "index.html").read_text("utf-8").replace("<!-- decks -->", links)
-    (folder / "index.html").write_text(page, "utf-8")
+    write_output(folder / "index.html", page)

@@ -284,6 +284,18 @@ def test_a_notebook_is_recorded_by_running_it_once(tmp_path, capsys, _):
     assert "DSVIZ_RECORD" not in os.environ
 
 
+@pytest.mark.parametrize("_", [pytest.param(0, marks=marks("delta"))])
+def test_a_recording_replaces_only_an_earlier_one(tmp_path, monkeypatch, _):
+    monkeypatch.setenv("DSVIZ_HOME", str(tmp_path / "home"))
+    words = ["engines", "record", str(notebook(tmp_path, CELLS)), "--into", str(tmp_path)]
+    text, recording = (tmp_path / f"from-a-notebook.{ending}" for ending in ("txt", "jsonl"))
+    text.write_text("mine")
+    assert (main(words), main(words)) == (0, 0)
+    recording.write_text("mine")
+    assert main(words) == 2
+    assert text.read_text() == recording.read_text() == "mine"
+
+
 def test_a_notebook_without_engines_and_one_that_fails_are_told(tmp_path, capsys):
     words = ["--into", str(tmp_path)]
     assert main(["engines", "record", str(notebook(tmp_path, "1 + 1")), *words]) == 1
