@@ -14,7 +14,7 @@ from random import Random
 import jinja2
 
 from dsviz import __version__
-from dsviz._files import write_atomically
+from dsviz._files import new_folder, private_folder, write_atomically
 from dsviz.classroom import _pools
 from dsviz.classroom._exam_kinds import MINUTES_EACH, choose, listing, offered
 from dsviz.classroom.many import results_name
@@ -140,20 +140,22 @@ class Exam:
         return _TEMPLATES.get_template("exam.html").render(exam=self, parts=parts)
 
 
-def _prepare(out: Path) -> None:
-    """Never replace a file: an earlier exam in this folder may have been given."""
-    if out.exists() and any(out.iterdir()):
-        raise DsvizError(f"{out} is not empty: choose a new folder with --out, or delete that one")
-    out.mkdir(parents=True, exist_ok=True)
+def write_exam(exam: Exam, students: Sequence[Student], out: Path, pool: int, again: str) -> str:
+    """Write the forms, the keys and, unless `pool` is 0, the pools. Return what to say.
 
-
-def write_exam(exam: Exam, students: Sequence[Student], out: Path, pool: int) -> str:
-    """Write the forms, the keys and, unless `pool` is 0, the pools. Return what to say."""
+    `again` is the command that makes one of the forms again.
+    """
     if not 0 <= pool <= MAX_POOL:
         raise DsvizError(f"--pool must be between 0 and {MAX_POOL}")
+    # Never replace a file: an earlier exam in this folder may have been given.
+    with new_folder(out, "choose a new folder with --out, or delete that one"):
+        private_folder(out)
+        return _write_files(exam, students, out, pool, again)
+
+
+def _write_files(exam: Exam, students: Sequence[Student], out: Path, pool: int, again: str) -> str:
     pools = [(kind, exam.pool(kind, pool)) for kind in exam.kinds] if pool else []
     canvas = _pools.canvas(exam.title, pools) if pools else b""
-    _prepare(out)
     forms, rows = [], [["form", "name", *(f"Q{n}" for n, _ in enumerate(exam.kinds, 1))]]
     sheets = []
     for student in students:
@@ -174,7 +176,7 @@ def write_exam(exam: Exam, students: Sequence[Student], out: Path, pool: int) ->
     values = {"exam": exam, "forms": len(students), "pool": pool, "version": __version__}
     asked = {kind.lesson for kind in exam.kinds}
     values |= {"left_out": [one for one in exam.lessons if one not in asked]}
-    values |= {"needed": MINUTES_EACH * len(exam.kinds), "out": out}
+    values |= {"needed": MINUTES_EACH * len(exam.kinds), "out": out, "again": again}
     about = _TEMPLATES.get_template("exam_about.txt").render(values)
     write_atomically(out / "about.txt", f"{about}\n")
     return about

@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
+from dsviz._files import new_folder
 from dsviz.content._installation import notebooks_of, require_full_package
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
@@ -32,6 +33,17 @@ except Exception as error:
 # c.Exchange.root = "/srv/nbgrader/exchange"
 '''
 
+IGNORED = """\
+# Rosters, submissions, grades and exams can have any name, so git sees only what is listed here.
+/*
+!/.gitignore
+!/source/
+!/release/
+!/*.py
+!/*.md
+.ipynb_checkpoints/
+"""
+
 NEXT = """\
 {course} is ready: {count} labs, a course secret and an nbgrader configuration.
 
@@ -41,7 +53,7 @@ NEXT = """\
 The last command works without nbgrader. It produces the same grades and feedback pages, and a
 class report. Add --roster FILE to fill the grades into your learning platform's gradebook.
 
-Keep course.secret private and back it up: anyone who has it can reproduce every grade.
+Only you can open this folder. Back up course.secret, which you need to repeat a grade or an exam.
 See docs/instructors.md for details."""
 
 COMMANDS = {
@@ -51,7 +63,7 @@ COMMANDS = {
     "nbgrader autograde {lab}": "grades the submissions",
     "nbgrader generate_feedback {lab}": "writes feedback pages that replay failing runs",
     "nbgrader export": "writes grades.csv for all labs and students",
-    "python -m dsviz grade submitted --out graded --secret course.secret": "",
+    "python -m dsviz grade submitted": "",
 }
 
 
@@ -78,20 +90,22 @@ def make_course(course: Path, source: Path = ROOT / "solutions") -> str:
             "the lab solutions are not included in this build of dsviz; run this command from a "
             "clone of the repository"
         )
-    if course.exists() and any(course.iterdir()):
-        raise DsvizError(
-            f'{course} is not empty; choose a new folder. To update a course, see "Updating in the '
-            'middle of a term" in docs/nbgrader.md'
-        )
-    labs = [slug for slug in sorted(all_labs()) if (source / slug / f"{slug}.ipynb").exists()]
-    for slug in labs:
-        goal = course / "source" / slug
-        goal.mkdir(parents=True)
-        shutil.copy(source / slug / f"{slug}.ipynb", goal)
-    (course / "submitted").mkdir()
-    (course / "nbgrader_config.py").write_text(CONFIG.format(name=course.resolve().name), "utf-8")
-    (course / ".gitignore").write_text(
-        "course.secret\ngradebook.db\nsubmitted/\nautograded/\nfeedback/\ngraded/\n", "utf-8"
+    advice = (
+        'choose a new folder. To update a course, see "Updating in the middle of a term" in '
+        "docs/nbgrader.md"
     )
-    make_secret(course / "course.secret")
+    labs = [slug for slug in sorted(all_labs()) if (source / slug / f"{slug}.ipynb").exists()]
+    # The whole folder is private, and with it whatever nbgrader creates there later. Students read
+    # only the copies in the exchange.
+    with new_folder(course, advice):
+        (course / ".gitignore").write_text(IGNORED, "utf-8")
+        for name in ("source", "submitted"):
+            (course / name).mkdir(mode=0o700)
+        for slug in labs:
+            goal = course / "source" / slug
+            goal.mkdir()
+            shutil.copy(source / slug / f"{slug}.ipynb", goal)
+        config = CONFIG.format(name=course.resolve().name)
+        (course / "nbgrader_config.py").write_text(config, "utf-8")
+        make_secret(course / "course.secret")
     return NEXT.format(course=course, count=len(labs), commands=_commands(labs[0]))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import shlex
 from pathlib import Path
 from typing import Any
 
@@ -21,9 +22,9 @@ def add_exam(commands: Any) -> None:
     )
     add = exam.add_argument
     add("lessons", nargs="+", metavar="LESSON", help="such as 4, 1-11, 04-quorum or all")
-    add("--secret", type=Path, metavar="FILE", help="the course secret")
+    add("--title", default="", help="required, such as Midterm; each title gives other questions")
+    add("--secret", type=Path, metavar="FILE", help="the course secret (default: course.secret)")
     add("--minutes", type=int, default=50, metavar="N", help="the exam's length (default: 50)")
-    add("--title", default="Exam", help="another title gives other questions (default: Exam)")
     add("--pool", type=int, metavar="N", help="questions in a pool, or 0 for none (default: 30)")
     add("--out", type=Path, default=Path("exam"), metavar="DIR", help="a new or empty folder")
     add("--without", action="append", default=[], metavar="KINDS", help="as in 11/election,break")
@@ -45,9 +46,18 @@ def _exam(args: argparse.Namespace) -> int:
     if args.list:
         print(listing(offered(lessons, args.without)))
         return 0
-    if args.secret is None:
-        raise DsvizError("the course secret chooses the questions: add --secret FILE")
-    exam = exams.Exam(args.title, lessons, args.minutes, secret_in(args.secret), args.without)
+    if not args.title.strip():
+        raise DsvizError(
+            "each exam needs its own title, which chooses the questions: add --title Midterm, or "
+            "for a dispute the title that is printed on the form"
+        )
+    secret = args.secret or Path("course.secret")
+    if args.secret is None and not secret.exists():
+        raise DsvizError(
+            "this folder has no course.secret, which chooses the questions: run this in your "
+            "course's folder, create one with `dsviz classroom DIR`, or add --secret FILE"
+        )
+    exam = exams.Exam(args.title, lessons, args.minutes, secret_in(secret), args.without)
     note = ""
     if args.roster is not None:
         roster = Roster(args.roster)
@@ -59,7 +69,15 @@ def _exam(args: argparse.Namespace) -> int:
     else:
         raise DsvizError(f"--forms must be between 1 and {exams.MAX_FORMS:,}")
     pool = args.pool if args.pool is not None else 30 if args.student is None else 0
-    print(exams.write_exam(exam, students, args.out, pool))
+    print(exams.write_exam(exam, students, args.out, pool, _command_for_a_dispute(args)))
     if note:
         print(f"\nCheck the names before you print: {note}")
     return 0
+
+
+def _command_for_a_dispute(args: argparse.Namespace) -> str:
+    """Return a command with every option that decides the questions."""
+    words = ["dsviz", "exam", *args.lessons, f"--title={args.title}", f"--minutes={args.minutes}"]
+    words += [f"--without={kinds}" for kinds in args.without]
+    words += [f"--secret={args.secret}"] if args.secret else []
+    return shlex.join([*words, "--out", "dispute", "--student", "ID"])

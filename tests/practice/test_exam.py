@@ -3,6 +3,8 @@
 import csv
 import io
 import re
+import shlex
+import subprocess
 import zipfile
 from xml.etree import ElementTree as ET
 
@@ -25,7 +27,7 @@ HOSTILE = "=1+1 <script>alert(1)</script> $x$"
 def exam(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "secret").write_text(SECRET)
-    return lambda *words: main(["exam", "3", "11", "--secret", "secret", *words])
+    return lambda *words: main(["exam", "3", "11", "--title=Quiz", "--secret=secret", *words])
 
 
 def sections(path):
@@ -81,6 +83,7 @@ def test_lessons_can_be_named_in_several_ways(words):
 @pytest.mark.parametrize(
     ("words", "message"),
     [
+        (["--forms", "1", "--title", " "], "add --title Midterm"),
         (["--forms", "0"], "--forms must be between 1 and 2,000"),
         (["--forms", "1", "--minutes", "2"], "--minutes must be between"),
         (["--forms", "1", "--pool", "-1"], "--pool must be between"),
@@ -93,6 +96,29 @@ def test_bad_input_gets_one_sentence_and_writes_nothing(exam, words, message, tm
     assert exam(*words) == 2
     assert message in capsys.readouterr().err
     assert [path.name for path in tmp_path.iterdir()] == ["secret"]
+
+
+def test_the_shortest_exam_needs_a_title_and_is_private(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    subprocess.run(["git", "init", "-q"], check=True)
+    words = ["exam", "11", "--forms", "2"]
+    assert main(words) == 2
+    assert "add --title" in capsys.readouterr().err
+    assert main([*words, "--title", "Midterm"]) == 2
+    assert "no course.secret" in capsys.readouterr().err
+    (tmp_path / "course.secret").write_text(SECRET)
+    assert main([*words, "--title", "Midterm"]) == 0
+    assert (tmp_path / "exam").stat().st_mode & 0o777 == 0o700
+    assert subprocess.check_output(["git", "status", "-suall"]) == b"?? course.secret\n"
+
+
+def test_the_printed_command_makes_a_form_again(exam, tmp_path, capsys):
+    options = ["--title", "Ada's quiz", "--minutes", "15", "--without", "break", "--pool", "0"]
+    assert exam("--forms", "2", *options) == 0
+    _, *words, _ = shlex.split(capsys.readouterr().out.strip().splitlines()[-1])
+    assert main([*words, "2"]) == 0
+    [key] = (tmp_path / "dispute/keys").iterdir()
+    assert key.read_bytes() == (tmp_path / "exam/keys" / key.name).read_bytes()
 
 
 @pytest.mark.parametrize("word", ["25", "11-1", "raft"])
