@@ -32,6 +32,8 @@ quit                 stop the cluster, as Ctrl-C does"""
 def serve(args: argparse.Namespace) -> int:
     """Run a cluster until the user ends it."""
     with contextlib.suppress(KeyboardInterrupt), _start(args) as cluster:
+        if args.node:
+            print(f"This node's disk is kept in {cluster._plan.data}.")
         print(f"{cluster}\nType help for the commands, or press Ctrl-C to stop.", flush=True)
         stopped = threading.Event()
         follower = threading.Thread(target=_print_logs, args=(cluster, stopped))
@@ -46,24 +48,29 @@ def serve(args: argparse.Namespace) -> int:
 
 def _start(args: argparse.Namespace) -> Cluster:
     addresses = _addresses(args.cluster) if args.cluster else None
-    if args.file.suffix.lower() == ".ipynb":
+    file = args.file
+    if file.suffix.lower() == ".ipynb":
         if args.nodes:
             raise DsvizError("a lab names its own nodes; leave out --nodes")
-        system, scale = from_notebook(located(args.file)), TIME_SCALE
+        file = located(file)
+        system, scale = from_notebook(file), TIME_SCALE
     else:
-        system, scale = from_python(args.file, _items(args.nodes) if args.nodes else None), 1.0
+        system, scale = from_python(file, _items(args.nodes) if args.nodes else None), 1.0
     secret = read_text(args.secret_file) if args.secret_file else os.environ.get("DSVIZ_SECRET")
     if bool(addresses) != bool(args.node):
         raise DsvizError("--cluster and --node go together: all addresses, and which node is here")
     if addresses and not secret:
         raise DsvizError("--cluster needs a shared secret: set DSVIZ_SECRET or add --secret-file")
+    data = args.data
+    if args.node and data is None:  # beside the file, so that a restart finds it from any folder
+        data = file.resolve().with_name(f"{file.stem}-disks")
     return Cluster(
         system,
         args.seed,
         time_scale=scale if args.time_scale is None else args.time_scale,
         redis=is_key_value(system) if args.redis_port is None else args.redis_port,
         record=args.record,
-        data=args.data,
+        data=data,
         node=args.node,
         addresses=addresses,
         secret=secret,
@@ -135,11 +142,11 @@ def _execute(cluster: Cluster, words: list[str]) -> str:
 
 
 def _save(cluster: Cluster, path: Path) -> None:
-    from dsviz.draw.export import save  # slow to import
+    from dsviz.draw.export import _save_output  # slow to import
 
     if not cluster._plan.record:
         raise DsvizError("this cluster is not being recorded; start it with --record")
     try:
-        save(cluster.trace(), path)
+        _save_output(cluster.trace(), path)
     except OSError as error:
         raise DsvizError(f"{path} cannot be written: {error.strerror}") from None

@@ -22,7 +22,12 @@ def add_serve(commands: Any) -> None:
     add("file", type=Path, metavar="FILE", help="a lab notebook, or a Python file with nodes")
     add("--nodes", nargs="+", metavar="NAME", help="run the file's class under these names")
     add("--redis-port", type=int, metavar="PORT", help="the Redis port (default: a free one)")
-    add("--data", type=Path, metavar="DIR", help="keep the nodes' disks in this folder")
+    add(
+        "--data",
+        type=Path,
+        metavar="DIR",
+        help="keep the disks in this folder (default: beside FILE with --node, else temporary)",
+    )
     add("--record", action="store_true", help="record a trace, for the save command")
     add("--seed", type=int, default=0, help="the seed of the nodes' random numbers")
     add(

@@ -64,7 +64,8 @@ class Cluster:
     if it is True. `record` makes `trace` available. `data` is a folder that keeps the disks.
 
     To spread a cluster over several machines, give each one the same `addresses` and `secret`, and
-    the name of its own `node`.
+    the name of its own `node`. The others outlive that node, so its disk is always kept, by default
+    in the folder ``dsviz-disks``.
     """
 
     def __init__(
@@ -96,6 +97,7 @@ class Cluster:
             raise DsvizError("only a cluster on one machine can be recorded; turn recording off")
         else:
             layout = _layout.across_machines(nodes, gateway, node, addresses or {}, secret)
+            data = "dsviz-disks" if data is None else data
         self.redis_port = gateway.port if gateway else None
         ports = [layout.addresses[name][1] for name in layout.local]
         reserved = _layout.reserve([*ports, gateway.port] if gateway else ports)

@@ -15,6 +15,7 @@ from real_support import CAPSTONE
 from dsviz import Trace
 from dsviz.commands._serve_source import from_notebook, from_python
 from dsviz.commands.cli import main
+from dsviz.engines.ports import free_ports
 from dsviz.errors import DsvizError
 
 pytestmark = pytest.mark.engine
@@ -72,6 +73,10 @@ def test_a_python_file_is_served_and_controlled(tmp_path):
             assert client.get("x") == left
         terminal.type("kill nobody", "there is no node 'nobody'")
         terminal.type("pause db soon", "that is not a command")
+        (tmp_path / "notes.txt").write_text("mine")
+        terminal.type(f"save {tmp_path}/notes.txt", "already exists")
+        assert (tmp_path / "notes.txt").read_text() == "mine"
+        terminal.type(f"save {tmp_path}/run.jsonl")
         terminal.type(f"save {tmp_path}/run.jsonl")
         with pytest.raises(valkey.TimeoutError):
             client.set("x", "text")
@@ -79,6 +84,19 @@ def test_a_python_file_is_served_and_controlled(tmp_path):
         terminal.communicate("quit\n")
         assert terminal.returncode == 0
     assert len(Trace.from_jsonl((tmp_path / "run.jsonl").read_text()).history()) == 3
+
+
+def test_one_node_of_a_cluster_keeps_its_disk_wherever_it_is_started(tmp_path):
+    (tmp_path / "store.py").write_text(STORE, encoding="utf-8")
+    (tmp_path / "elsewhere").mkdir()
+    for folder, before in ((tmp_path, None), (tmp_path / "elsewhere", b"1")):
+        options = f"--nodes db --node db --cluster db=127.0.0.1:{free_ports(1)[0]}".split()
+        with serving(tmp_path / "store.py", *options, secret="x" * 12, cwd=folder) as terminal:
+            client = valkey.Valkey("127.0.0.1", terminal.port, socket_timeout=20)
+            assert client.get("x") == before
+            client.set("x", 1)
+            terminal.communicate("quit\n")
+    assert (tmp_path / "store-disks/db.disk").exists()
 
 
 def test_files_beside_the_served_one_do_not_replace_modules_of_python(tmp_path):
@@ -162,10 +180,12 @@ def laptops():
         yield {n: ["ip", "netns", "exec", name] for n, name in names.items()}
 
 
-def test_a_class_forms_one_cluster(laptops):
+def test_a_class_forms_one_cluster(laptops, tmp_path):
+    notebook = shutil.copy(SOLUTION, tmp_path)  # the disks are kept beside it
+
     def join(n, secret="the secret of this class"):
         options = f"--node s{n} --cluster s1=10.0.0.1,s2=10.0.0.2 s3=10.0.0.3 --redis-port 6380"
-        return serving(SOLUTION, *options.split(), prefix=laptops[n], secret=secret)
+        return serving(notebook, *options.split(), prefix=laptops[n], secret=secret)
 
     def redis(n, line):
         command = [*laptops[n], "redis-cli", "-p", "6380", *line.split()]
