@@ -40,7 +40,8 @@ def _show(done: threading.Event, what: str, at_most_ms: float | None, stream: Te
     limit = None if at_most_ms is None else at_most_ms / 1000
     end = "{n:.0f} s" if limit is None else "|{bar:20}| {n:.0f} s (timeout {total:g} s)"
     looks = {"bar_format": f"{{desc}} {end}", "leave": False, "file": stream}
-    with tqdm(desc=what, total=limit, initial=AFTER_S, **looks) as bar:
+    initial = min(AFTER_S, limit or AFTER_S)  # beyond its total, tqdm raises and keeps its lock
+    with tqdm(desc=what, total=limit, initial=initial, **looks) as bar:
         while not done.wait(STEP_S):
             taken = time.monotonic() - began
             bar.n = taken if limit is None else min(taken, limit)

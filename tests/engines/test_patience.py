@@ -32,3 +32,9 @@ def test_a_long_wait_has_a_bar_that_goes_away(at_most, words):
 
 def test_a_short_one_has_none():
     assert shown(0.01) == ""
+
+
+def test_a_wait_that_outlasts_a_short_timeout_has_a_bar_too():
+    written = shown(1.8, 100)
+    assert "(timeout 0.1 s)" in written
+    assert "Traceback" not in written
