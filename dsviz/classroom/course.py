@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import shutil
 from pathlib import Path
 
-from dsviz._files import new_folder
+from dsviz._files import new_folder, write_atomically
 from dsviz.content._installation import notebooks_of, require_full_package
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
@@ -102,9 +101,8 @@ def make_course(course: Path, source: Path = ROOT / "solutions") -> str:
         for name in ("source", "submitted"):
             (course / name).mkdir(mode=0o700)
         for slug in labs:
-            goal = course / "source" / slug
-            goal.mkdir()
-            shutil.copy(source / slug / f"{slug}.ipynb", goal)
+            name = f"{slug}/{slug}.ipynb"
+            write_atomically(course / "source" / name, (source / name).read_bytes())
         config = CONFIG.format(name=course.resolve().name)
         (course / "nbgrader_config.py").write_text(config, "utf-8")
         make_secret(course / "course.secret")
