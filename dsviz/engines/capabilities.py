@@ -85,6 +85,8 @@ def available(flag: str) -> Availability:
         return Availability(
             flag, f"this version of dsviz has no {error.name}: upgrade dsviz from its repository"
         )
+    if flag == "valkey.cluster":
+        module = importlib.import_module(f"{provider.module}.cluster").ValkeyCluster
     return Availability(flag, module.available())
 
 

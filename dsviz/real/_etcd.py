@@ -26,6 +26,8 @@ class _NoProxies(Links):
 class DirectEtcd(EtcdMembers):
     """Members that connect directly, because the lessons' proxies would slow them down."""
 
+    _protected = False  # the store that it is compared with does not pay for TLS either
+
     def __init__(self) -> None:
         program = _servers.find("etcd")
         self.version = program.version

@@ -21,6 +21,7 @@ from dataclasses import replace
 from dsviz.engines import _servers
 from dsviz.engines.answers import Answer, Status
 from dsviz.engines.book import Book
+from dsviz.engines.etcd import _tls
 from dsviz.engines.etcd.members import EtcdMembers
 from dsviz.engines.etcd.verbs import EtcdVerbs
 from dsviz.engines.etcd.wal import EtcdWal
@@ -33,7 +34,7 @@ __all__ = ["EtcdCluster", "available", "start_or_transcript"]
 
 def available() -> str | None:
     """Return None when a cluster can be started here, else one sentence that says what to do."""
-    return _servers.problem("etcd")
+    return _servers.problem("etcd") or _tls.problem()
 
 
 def start_or_transcript(recording: str = "etcd-quorum") -> EtcdVerbs:

@@ -7,16 +7,15 @@ from __future__ import annotations
 
 import base64
 import json
+import ssl
 from http.client import HTTPException
 from typing import Any
 from urllib.error import HTTPError, URLError
-from urllib.request import ProxyHandler, Request, build_opener
+from urllib.request import HTTPSHandler, ProxyHandler, Request, build_opener
 
 from dsviz.engines.outcome import NotDone, Unknown
 from dsviz.engines.ports import HOST
 
-# A proxy of the learner's network must never see, or refuse, what goes to this machine.
-_opener = build_opener(ProxyHandler({}))
 # gRPC codes that say "this request did nothing": invalid argument, not found, permission denied,
 # resource exhausted, failed precondition, out of range, unimplemented, unauthenticated.
 DEFINITE = {3, 5, 7, 8, 9, 11, 12, 16}
@@ -25,9 +24,12 @@ DEFINITE = {3, 5, 7, 8, 9, 11, 12, 16}
 class Gateway:
     """One member's gateway. Every call raises `NotDone` or `Unknown` when it gets no answer."""
 
-    def __init__(self, name: str, port: int) -> None:
+    def __init__(self, name: str, port: int, tls: ssl.SSLContext | None = None) -> None:
         self.name = name
         self.port = port
+        self._url = f"{'https' if tls else 'http'}://{HOST}:{port}"
+        # A proxy of the learner's network must never see, or refuse, what goes to this machine.
+        self._opener = build_opener(ProxyHandler({}), HTTPSHandler(context=tls))
 
     def put(self, key: str, value: str, timeout_ms: float) -> None:
         """Write `value` under `key`."""
@@ -50,21 +52,19 @@ class Gateway:
     def metrics(self, timeout_ms: float) -> str:
         """Return the member's metrics in Prometheus' text format; this is no call of the API."""
         try:
-            with _opener.open(
-                f"http://{HOST}:{self.port}/metrics", timeout=timeout_ms / 1000
-            ) as answer:
+            with self._opener.open(f"{self._url}/metrics", timeout=timeout_ms / 1000) as answer:
                 return answer.read().decode()
         except (OSError, HTTPException) as error:
             raise self._silence(error, timeout_ms) from None
 
     def _call(self, path: str, body: dict[str, Any], timeout_ms: float) -> dict[str, Any]:
         request = Request(
-            f"http://{HOST}:{self.port}/v3/{path}",
+            f"{self._url}/v3/{path}",
             data=json.dumps(body).encode(),
             headers={"Content-Type": "application/json"},
         )
         try:
-            with _opener.open(request, timeout=timeout_ms / 1000) as answer:
+            with self._opener.open(request, timeout=timeout_ms / 1000) as answer:
                 return json.loads(answer.read())
         except HTTPError as error:
             raise _refusal(error) from None

@@ -13,6 +13,7 @@ from typing import Any
 
 from dsviz.engines._environment import server_environment
 from dsviz.engines.answers import Member, Status
+from dsviz.engines.etcd import _tls
 from dsviz.engines.etcd.gateway import Gateway
 from dsviz.engines.outcome import NotDone, Unknown
 from dsviz.engines.ports import HOST, free_ports, is_free
@@ -30,7 +31,8 @@ class EtcdMember:
     """A member `name` that serves clients on the first and its peers on the second of `ports`.
 
     `peers` maps every member to the port its peers dial; `client` is the one that clients dial.
-    With `wal_apart` its write-ahead log is not below its data but in a folder of its own.
+    With `wal_apart` its write-ahead log is not below its data but in a folder of its own. With
+    `tls`, it accepts only those who have the certificate in the workspace.
     """
 
     def __init__(
@@ -42,26 +44,30 @@ class EtcdMember:
         peers: dict[str, int],
         client: int,
         wal_apart: bool = False,
+        tls: bool = True,
     ) -> None:
         self.name = name
         self.wal_apart = wal_apart
         data = workspace.folder / name
         self.wal_folder = workspace.folder / f"{name}-wal" if wal_apart else data / "member" / "wal"
         self.ports = ports
-        self.gateway = Gateway(name, ports[0])  # looks past the links
-        self.client = Gateway(name, client)
-        client, peer = f"http://{HOST}:{ports[0]}", f"http://{HOST}:{ports[1]}"
+        context = _tls.client_context(workspace.folder) if tls else None
+        self.gateway = Gateway(name, ports[0], context)  # looks past the links
+        self.client = Gateway(name, client, context)
+        host = f"{'https' if tls else 'http'}://{HOST}"
+        client, peer = f"{host}:{ports[0]}", f"{host}:{ports[1]}"
         options = {
             "name": name,
             "data-dir": str(data),
             "listen-client-urls": client,
             "advertise-client-urls": client,
             "listen-peer-urls": peer,
-            "initial-advertise-peer-urls": f"http://{HOST}:{peers[name]}",
-            "initial-cluster": ",".join(f"{m}=http://{HOST}:{p}" for m, p in peers.items()),
+            "initial-advertise-peer-urls": f"{host}:{peers[name]}",
+            "initial-cluster": ",".join(f"{m}={host}:{p}" for m, p in peers.items()),
             "initial-cluster-state": "new",
             "logger": "zap",  # JSON lines, which are not the default of etcd 3.4
         } | ({"wal-dir": str(self.wal_folder)} if wal_apart else {})
+        options |= _tls.server_options(workspace.folder) if tls else {}
         argv = [binary, *(f"--{option}={value}" for option, value in options.items())]
         # A learner's own ETCD_* settings (certificates, tokens, urls) are not for this cluster.
         env = server_environment()
@@ -107,6 +113,8 @@ class EtcdMembers:
 
     Raises DsvizError when one cannot be started, crashes, or is not ready in time.
     """
+
+    _protected = True
 
     def __init__(
         self, binary: str, names: Iterable[str], timeout_ms: float, wal_apart: bool = False
@@ -188,6 +196,8 @@ class EtcdMembers:
 
     def _launch(self) -> None:
         self._member: dict[str, EtcdMember] = {}
+        if self._protected:
+            _tls.create(self._workspace.folder)
         numbers = free_ports(2 * len(self._names))
         ports = dict(zip(self._names, zip(numbers[::2], numbers[1::2], strict=True), strict=True))
         processes: dict[str, Process] = {}
@@ -197,7 +207,7 @@ class EtcdMembers:
         for name, own in ports.items():
             client = self.links.add("client", name, own[0])
             place = (self._binary, self._workspace)
-            member = EtcdMember(name, *place, own, peers, client, self._wal_apart)
+            member = EtcdMember(name, *place, own, peers, client, self._wal_apart, self._protected)
             self._member[name] = member
             processes[name] = member.process
         for member in self._member.values():

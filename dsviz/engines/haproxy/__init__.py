@@ -23,6 +23,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from dsviz.engines import _servers
+from dsviz.engines._hub import hub_problem
 from dsviz.engines.answers import Answer, Member, Status
 from dsviz.engines.haproxy.client import burst, get, quantile
 from dsviz.engines.haproxy.verbs import BALANCES, HaproxyVerbs
@@ -39,7 +40,7 @@ CONFIG = """
 global
     maxconn 1000
     max-spread-checks 100ms
-    stats socket ipv4@{host}:{stats} level admin
+    stats socket ipv4@{host}:{stats} level user
 defaults
     mode http
     retries 3
@@ -62,7 +63,7 @@ backend {name}
 
 def available() -> str | None:
     """Return None when HAProxy can be started here, else one sentence that says what to do."""
-    return _servers.problem("haproxy")
+    return hub_problem("HAProxy") or _servers.problem("haproxy")
 
 
 class Haproxy(Live, HaproxyVerbs):
@@ -96,6 +97,8 @@ class Haproxy(Live, HaproxyVerbs):
             raise DsvizError(
                 f"servers={servers!r} must map 1 to 8 server names, each starting with w, to delays"
             )
+        if problem := available():
+            raise DsvizError(problem)
         self._program = _servers.find("haproxy")
         self._delays = delays
         self._check_every_ms = int(check_ms)

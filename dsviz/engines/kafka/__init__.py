@@ -21,6 +21,7 @@ import time
 from collections.abc import Mapping
 from typing import Any
 
+from dsviz.engines._hub import hub_problem
 from dsviz.engines.answers import Answer, Member, Status
 from dsviz.engines.kafka import install as kafka_install
 from dsviz.engines.kafka.brokers import (
@@ -51,7 +52,7 @@ SIZES = (1, 2, 3)
 
 def available() -> str | None:
     """Return None when Apache Kafka can run here, else one sentence on what to do."""
-    return unsupported() or client_problem() or kafka_install.problem()
+    return unsupported() or hub_problem("Kafka") or client_problem() or kafka_install.problem()
 
 
 def version() -> str:

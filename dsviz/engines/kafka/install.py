@@ -19,6 +19,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from dsviz.engines._hub import hub_problem
 from dsviz.engines._requirements import pip_install
 from dsviz.engines._servers import homes
 from dsviz.engines.kafka import _tools
@@ -74,7 +75,7 @@ def install(say: Callable[[str], Any] = print) -> Path:
     without jgo, when Maven Central cannot be reached, when a jar is not the one that is expected,
     or when the disk is full.
     """
-    trouble = java_problem()
+    trouble = hub_problem("Kafka") or java_problem()
     if trouble:
         raise DsvizError(trouble)
     there = installed()

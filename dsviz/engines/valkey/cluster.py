@@ -12,12 +12,13 @@ from __future__ import annotations
 
 import time
 
+from dsviz.engines._hub import hub_problem
 from dsviz.engines.answers import Answer, Member, Status
 from dsviz.engines.live import eventually
 from dsviz.engines.outcome import NotDone, Unknown
 from dsviz.engines.ports import HOST, free_ports
 from dsviz.engines.process import wait_until
-from dsviz.engines.valkey.members import binary, server
+from dsviz.engines.valkey.members import _PASSWORD, binary, server
 from dsviz.engines.valkey.servers import PROBE_MS, ValkeyServers
 from dsviz.errors import DsvizError
 
@@ -32,6 +33,11 @@ class ValkeyCluster(ValkeyServers):
     servers tell each other their own addresses, so only the client's links can be cut. Raises
     DsvizError when the engine is missing, crashes, or takes longer than `start_timeout_ms` ms.
     """
+
+    @classmethod
+    def available(cls) -> str | None:
+        """Return None when a cluster can be started here. Its bus asks for no password."""
+        return hub_problem("a Valkey cluster") or super().available()
 
     def __init__(
         self,
@@ -216,7 +222,8 @@ class ValkeyCluster(ValkeyServers):
     def _move_keys(self, slot: str, source: str, to: str) -> int:
         moved = 0
         while keys := self._tell(source, "CLUSTER", "GETKEYSINSLOT", slot, "100"):
-            words = ("MIGRATE", HOST, str(self._ports[to]), "", "0", "5000", "KEYS", *keys)
+            words = ("MIGRATE", HOST, str(self._ports[to]), "", "0", "5000")
+            words += ("AUTH", _PASSWORD, "KEYS", *keys)
             try:
                 self._client("dsviz", source).ask(*words, timeout_ms=5 * PROBE_MS)
             except (NotDone, Unknown) as error:

@@ -6,6 +6,7 @@ import contextlib
 import importlib.util
 import os
 import re
+import secrets
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -30,6 +31,9 @@ SETTINGS = {
     "repl-ping-replica-period": "1",
 }
 GROUP = "main"  # what Sentinels call the servers they watch
+#: The password of every server of this process. Other users of the machine can see a command line,
+#: so it is passed only in files of the private workspace.
+_PASSWORD = secrets.token_hex(24)
 
 #: These speak for what was written over the connection that asks: over another one every replica
 #: "has it" (Valkey 9.1, https://valkey.io/commands/wait and /waitaof).
@@ -48,11 +52,13 @@ def server(
     """Return the process of a server that keeps its files in a folder of its own."""
     folder = workspace.folder / name
     folder.mkdir()
+    file = folder / "valkey.conf"
+    file.write_text(f"requirepass {_PASSWORD}\nprimaryauth {_PASSWORD}\n", encoding="ascii")
     told = SETTINGS | {"port": str(port), "dir": str(folder)} | settings
     words = [word for key, value in told.items() for word in (f"--{key}", value)]
     return Process(
         name,
-        [str(program), *words],
+        [str(program), str(file), *words],
         workspace,
         telling=r"[#*] ",
         readable=log_words,
@@ -72,6 +78,8 @@ def sentinel(
         f"dir {folder}",
         "protected-mode no",
         f"sentinel monitor {GROUP} {HOST} {watched} {quorum}",
+        f"requirepass {_PASSWORD}",
+        f"sentinel auth-pass {GROUP} {_PASSWORD}",
         f"sentinel down-after-milliseconds {GROUP} {down}",
         f"sentinel failover-timeout {GROUP} 5000",
     ]
@@ -101,6 +109,7 @@ class Client:
         self._names = names
         self._conn: Any = None
         self._wrote = False  # over this very connection
+        self._logged_in = False
 
     def ask(self, *words: str, timeout_ms: float = 3000) -> Any:
         """Send one command and return the answer: text, whole numbers, lists of these, or None."""
@@ -116,10 +125,13 @@ class Client:
             raise Unknown(f"nothing was written over this connection, and {name} sees no other")
         wrote = self._watch(words)
         try:
-            conn.send_command(*words)
-            if not conn.can_read(timeout=timeout_ms / 1000):
-                raise exceptions.TimeoutError
-            found = _plain(conn.read_response())
+            # The command does not wait for the login, so a paused server still gets it.
+            login = [] if self._logged_in else [("AUTH", _PASSWORD)]
+            conn.send_packed_command(conn.pack_commands([*login, words]))
+            if login:
+                self._reply(timeout_ms)
+                self._logged_in = True
+            found = _plain(self._reply(timeout_ms))
             self._wrote = self._wrote or wrote()
             return found
         except (exceptions.ResponseError, exceptions.BusyLoadingError) as error:
@@ -144,8 +156,16 @@ class Client:
     def close(self) -> None:
         """Hang up."""
         conn, self._conn, self._wrote = self._conn, None, False
+        self._logged_in = False
         if conn is not None:
             conn.disconnect()
+
+    def _reply(self, timeout_ms: float) -> Any:
+        from valkey import exceptions
+
+        if not self._conn.can_read(timeout=timeout_ms / 1000):
+            raise exceptions.TimeoutError
+        return self._conn.read_response()
 
     def _watch(self, words: tuple[str, ...]) -> Callable[[], bool]:
         """Return a function that tells, after a command has run, whether it wrote anything."""

@@ -40,7 +40,7 @@ class ValkeyServers(ValkeyAof, Live, ValkeyVerbs):
         return available()
 
     def _prepare(self, settings: dict[str, str] | None, start_timeout_ms: float) -> None:
-        problem = available()
+        problem = self.available()
         if problem:
             raise DsvizError(problem)
         told = settings or {}

@@ -115,6 +115,7 @@ def comparison(nodes: dict[str, Node], name: str) -> str:
     from tqdm import tqdm
 
     from dsviz.engines import etcd
+    from dsviz.engines._hub import hub_problem
     from dsviz.real import _comparison as measure
     from dsviz.texts import progress_stream
 
@@ -128,7 +129,7 @@ def comparison(nodes: dict[str, Node], name: str) -> str:
         progress.update()
         columns[name] = measure.on_processes(nodes, scale)
         progress.update()
-        if problem := etcd.available():
+        if problem := hub_problem("an etcd without TLS") or etcd.available():
             note += f"\netcd was left out, because {problem}."
         else:
             version, found = measure.on_etcd()

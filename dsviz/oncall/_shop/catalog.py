@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import functools
-import os
 import random
 import re
 import tomllib
@@ -13,6 +12,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any
 
+from dsviz.engines._hub import hub_problem
 from dsviz.errors import DsvizError, listed
 
 FOLDER = Path(__file__).parent
@@ -89,9 +89,8 @@ def incidents() -> dict[str, Incident]:
 
 
 def is_offered(incident: Incident) -> bool:
-    """On a shared hub, anyone could use a server without a password. Only PostgreSQL has one."""
-    is_private = os.environ.get("DSVIZ_PRIVATE_MACHINE") == "1" or "BINDER_REPO_URL" in os.environ
-    return is_private or "JUPYTERHUB_USER" not in os.environ or incident.system.name == "postgres"
+    """On a shared hub, anyone could connect to Kafka, or to the bus of a Valkey cluster."""
+    return incident.system.name in ("postgres", "etcd") or not hub_problem(incident.system.title)
 
 
 def choose(wanted: str, solved: Collection[str] = ()) -> tuple[Incident, int]:

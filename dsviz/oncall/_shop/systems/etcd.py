@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Collection
+from pathlib import Path
 from typing import Any
 
-from dsviz.engines.etcd import available
+from dsviz.engines.etcd import _tls, available
 from dsviz.engines.etcd.gateway import Gateway
 from dsviz.engines.outcome import NotDone
 from dsviz.engines.ports import HOST, free_ports
@@ -32,6 +33,12 @@ def problem() -> str | None:
 
 def create(site: Site) -> None:
     """Start the members."""
+    etc = site.root / "etc"
+    _tls.create(etc)
+    site.variables |= {
+        f"ETCDCTL_{name}": str(etc / _tls.CERTIFICATE) for name in ("CACERT", "CERT")
+    }
+    site.variables["ETCDCTL_KEY"] = str(etc / _tls.KEY)
     ports = free_ports(2 * len(SERVERS))
     for name, port, peer in zip(SERVERS, ports[::2], ports[1::2], strict=True):
         site.values |= {name: port, f"{name}_peer": peer}
@@ -55,7 +62,8 @@ class Client:
     WRITE = "checkout"
 
     def __init__(self, config: dict[str, Any], ledger: Ledger) -> None:
-        self._members = [Gateway(f"{HOST}:{port}", port) for port in config["ports"]]
+        tls = _tls.client_context(Path("etc"))
+        self._members = [Gateway(f"{HOST}:{port}", port, tls) for port in config["ports"]]
 
     def _call(self, request: Callable[[Gateway], object]) -> None:
         for member in self._members:

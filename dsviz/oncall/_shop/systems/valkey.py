@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import functools
+import os
+import secrets
 from collections.abc import Collection
 from typing import Any
 
@@ -29,6 +31,8 @@ def problem() -> str | None:
 
 def create(site: Site) -> None:
     """Start the servers. The setup in valkey.toml joins them."""
+    site.values["password"] = password = secrets.token_hex(24)
+    site.variables |= {"VALKEYCLI_AUTH": password, "REDISCLI_AUTH": password}
     ports = free_ports(2 * len(SERVERS))
     for name, port, bus in zip(SERVERS, ports[::2], ports[1::2], strict=True):
         site.values |= {name: port, f"{name}_bus": bus}
@@ -40,17 +44,18 @@ def create(site: Site) -> None:
         site.add_service(Service(process, functools.partial(listens, port)))
     for variable in ("VALKEYCLI_HISTFILE", "REDISCLI_HISTFILE"):
         site.variables[variable] = str(site.private / "valkey_history")
-    for tool in ("valkey-cli", "valkey-benchmark"):
+    # valkey-benchmark takes a password only as an argument.
+    for tool, login in (("valkey-cli", ()), ("valkey-benchmark", ("-a", password))):
         for name in (tool, tool.replace("valkey", "redis")):  # a later -p overrides this one
-            site.add_tool(name, [beside("valkey", tool), "-p", str(ports[0])])
+            site.add_tool(name, [beside("valkey", tool), *login, "-p", str(ports[0])])
     site.start(*SERVERS)
 
 
-def _connect(ports: Collection[Any], timeout_s: float) -> Any:
+def _connect(ports: Collection[Any], password: object, timeout_s: float) -> Any:
     from valkey.cluster import ClusterNode, ValkeyCluster
 
     nodes = [ClusterNode(HOST, port) for port in ports]  # type: ignore[no-untyped-call]
-    options = {"client_name": "shop", "socket_timeout": timeout_s}
+    options = {"client_name": "shop", "password": password, "socket_timeout": timeout_s}
     return ValkeyCluster(startup_nodes=nodes, cluster_error_retry_attempts=1, **options)  # type: ignore[arg-type]
 
 
@@ -66,7 +71,7 @@ class Client:
     WRITE = "add_to_cart"
 
     def __init__(self, config: dict[str, Any], ledger: Ledger) -> None:
-        self._cluster = _connect(config["ports"], timeout_s=5)
+        self._cluster = _connect(config["ports"], os.environ["VALKEYCLI_AUTH"], timeout_s=5)
 
     def open_cart(self, number: int) -> None:
         """Read a cart together with its region's prices."""
@@ -82,7 +87,8 @@ def missing(site: Site, orders: Collection[int]) -> set[int]:
     from valkey.exceptions import ValkeyClusterException, ValkeyError
 
     try:
-        with _connect([site.values[name] for name in SERVERS], timeout_s=10) as cluster:
+        ports = [site.values[name] for name in SERVERS]
+        with _connect(ports, site.values["password"], timeout_s=10) as cluster:
             pipeline = cluster.pipeline()
             for cart in orders:
                 pipeline.get(_keys(cart)[0])
