@@ -7,6 +7,7 @@ stderr says why. Where the question is whether all is well (doctor, hunt, replay
 from __future__ import annotations
 
 import argparse
+import errno
 import os
 import sys
 from collections.abc import Sequence
@@ -29,7 +30,7 @@ examples:
   python -m dsviz judge history.jsonl other.log             check histories for linearizability
   python -m dsviz grade labs/04-quorum/04-quorum.ipynb      grade a lab
   python -m dsviz grade class.zip --roster roster.csv       grade a class into its gradebook
-  python -m dsviz exam 1-11 --forms 30 --secret FILE        generate an exam
+  python -m dsviz exam 1-11 --title Midterm --forms 30      generate an exam
   python -m dsviz slides 04-quorum                          generate slides for a lesson
   python -m dsviz hunt quorum --seeds 500                   search for a run that fails a check
   python -m dsviz replay found.json                         replay a run that hunt found
@@ -63,14 +64,25 @@ def main(argv: Sequence[str] | None = None) -> int:
         print(f"dsviz {args.command}: interrupted", file=sys.stderr)
         return 128 + 2  # as if SIGINT had ended it
     except BrokenPipeError:  # `… | head` has read enough: nothing may be written at the end either
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        _discard_output()
         return 128 + 13  # as if SIGPIPE had ended it
     except OSError as error:
-        if error.filename is None:  # no file that somebody named
-            raise
-        said = f"{error.filename}: {error.strerror}"
+        said = error.strerror or str(error)
+        if error.filename is not None:
+            said = f"{error.filename}: {said}"
+        if error.errno in (errno.ENOSPC, errno.EDQUOT):
+            said += "; free some space, and run the command again"
+        try:
+            sys.stdout.flush()
+        except OSError:  # the output itself goes to the full disk
+            _discard_output()
     print(f"dsviz {args.command}: {said}", file=sys.stderr)
     return 2
+
+
+def _discard_output() -> None:
+    """Keep Python from failing again when it flushes stdout at its exit."""
+    os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
 
 
 # The options of `course`: all others are JupyterLab's.
@@ -507,9 +519,14 @@ def _classroom(args: argparse.Namespace) -> int:
 
 
 def _student_package(args: argparse.Namespace) -> int:
+    from dsviz._files import check_output, record_output
     from dsviz.student_package import build_student_package
+    from dsviz.student_package.wheel import FILENAME
 
-    print(build_student_package(args.folder, args.hints, args.solutions))
+    check_output(args.folder / FILENAME)
+    said = build_student_package(args.folder, args.hints, args.solutions)
+    record_output(args.folder / FILENAME)
+    print(said)
     return 0
 
 
