@@ -9,7 +9,7 @@ from labtools import answers, guided_labs, notebook
 from marked import fails_and_is_told_why, full_result
 
 from benchmarks import grading as bench
-from dsviz.commands.grade import lacking
+from dsviz.grading.sandbox.isolation import lacking
 from dsviz.grading.submission import submitted
 
 LABS = guided_labs()

@@ -31,6 +31,7 @@ EXTENSIONS = 20  # so often it gets as long again, if it had to wait for a proce
 LOAD_S = 20.0  # in which the first process must be there and have compiled the submission
 
 FLAGS = ("-S", "-s", "-P", "-B")  # no site packages, nothing written beside the sources
+FULL = "bubblewrap"  # the isolation that lacks nothing
 NO_BUBBLE = ", bubblewrap is installed but does not start here"
 AS_ROOT = ", as root: processes are not limited"
 UNFILTERED = ", without a filter of system calls"
@@ -93,7 +94,9 @@ def _plain(fd: int) -> list[str]:
 def _bubblewrapped(fd: int) -> list[str]:
     # Options that bubblewrap 0.4.1 has, as in RHEL 9: `_starts` gives it an empty environment, and
     # all may enter what --dir makes.
-    words = ["bwrap", "--die-with-parent", "--new-session"]
+    # That environment has no PATH to find the program on.
+    words = [os.path.abspath(shutil.which("bwrap") or "/usr/bin/bwrap")]
+    words += ["--die-with-parent", "--new-session"]
     if _is_root():
         # Without a user namespace, so that each node's process can become a user of its own.
         words += ["--unshare-ipc", "--unshare-pid", "--unshare-net", "--unshare-uts"]
@@ -104,11 +107,15 @@ def _bubblewrapped(fd: int) -> list[str]:
         words += ["--unshare-all"]
     words += ["--setenv", "PYTHONHASHSEED", "0", "--proc", "/proc", "--dev", "/dev"]
     words += ["--tmpfs", "/tmp"]
-    if not sys.base_prefix.startswith(SYSTEM):
-        # A Python in somebody's home: the way to it, and nothing else of it, is open to all.
-        for folder in reversed(Path(sys.base_prefix).parents[:-1]):
-            words += ["--dir", str(folder)]
-    for path in dict.fromkeys((*SYSTEM, sys.base_prefix)):
+    paths = list(SYSTEM)
+    # Python starts by its real path, but may look for its libraries through a symbolic link.
+    for prefix in (Path(sys.base_prefix).resolve(), Path(sys.base_prefix)):
+        if not any(prefix.is_relative_to(path) for path in paths):
+            paths.append(str(prefix))
+            # A Python in somebody's home: the way to it, and nothing else of it, is open to all.
+            for folder in reversed(prefix.parents[:-1]):
+                words += ["--dir", str(folder)]
+    for path in paths:
         words += ["--ro-bind-try", path, path]
     for name in needed():
         words += ["--ro-bind", str(PACKAGE / name), f"/judge/dsviz/{name}"]
@@ -129,13 +136,20 @@ def _ways() -> list[Way]:
     return [*best, ("limits", _plain)]
 
 
-_working: list[Way] = []  # the best way that works here, once it is known
+_working: list[Way] = []  # the best way that works here, named by the isolation that it gave
 _isolation = ""
 
 
 def isolation() -> str:
     """Return how the last submission's processes were isolated, "" before the first one."""
     return _isolation
+
+
+def best_isolation() -> str:
+    """Return how this process isolates submissions. Only the first call has to try it."""
+    if not _working:
+        Nursery({}).close()
+    return _working[0][0]
 
 
 class Nursery:
@@ -150,7 +164,7 @@ class Nursery:
         for way in [] if _working else _ways():
             if self._starts(way, {}):
                 self.close()
-                _working[:] = [way]
+                _working.append((self.isolation, way[1]))  # never replaces another thread's
                 break
         if not _working or not self._starts(_working[0], cells):
             raise InfrastructureError(
@@ -202,8 +216,10 @@ class Nursery:
                     self.isolation += NO_BUBBLE
                 self.isolation += AS_ROOT if answer[3:4] == b"1" else ""
                 self.isolation += "" if answer[4:5] == b"1" else UNFILTERED
-                _isolation = self.isolation
-                return True
+                # Each start tests the filter anew, which can fail on a machine under load.
+                if self.isolation == FULL or not _working or _working[0][0] != FULL:
+                    _isolation = self.isolation
+                    return True
         except OSError:
             pass
         except KeyboardInterrupt:  # no caller has this nursery yet
