@@ -19,6 +19,7 @@ import tempfile
 from collections.abc import Iterator
 from dataclasses import dataclass
 from importlib import metadata
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Literal
 
@@ -27,6 +28,9 @@ from dsviz.errors import DsvizError
 
 State = Literal["ok", "missing", "old", "broken"]
 INSTALL = "run `make course` in the course folder to install it"
+_MODULES = {"pillow": "PIL", "beautifulsoup4": "bs4"}
+_SANDBOX = "grading sandbox"
+_CLASSROOM = "instructor's tools"
 # What a kernel says of itself: the environment it runs in and the dsviz that a notebook imports.
 WHO_ARE_YOU = (
     "import os, sys, importlib.util as u; s = u.find_spec('dsviz'); "
@@ -90,7 +94,18 @@ def table(found: list[Finding]) -> str:
         lines += ["", "What to do:"]
         lines += [f"- {', '.join(labels)}: {advice}." for advice, labels in problems.items()]
     verdict = "The course can run here." if can_run(found) else "The course cannot run here yet."
-    return "\n".join([*lines, "", verdict])
+    return "\n".join([*lines, "", verdict, _class_verdict(found)])
+
+
+def _class_verdict(found: list[Finding]) -> str:
+    absent = [
+        one.name
+        for one in found
+        if one.state != "ok" and (one.name in (_SANDBOX, _CLASSROOM) or not one.optional)
+    ]
+    if absent:
+        return f"A class cannot be graded here. See above: {', '.join(absent)}."
+    return "A class can be graded here."
 
 
 def _label(one: Finding) -> str:
@@ -112,6 +127,7 @@ def examine() -> Iterator[Finding]:
     yield check_port()
     yield from check_engines()
     yield _check_grading()
+    yield _check_classroom()
     yield check_chromium()
 
 
@@ -173,7 +189,7 @@ def check_package(need: Need) -> Finding:
         advice = f"run `{sys.executable} -m pip install --upgrade {need.name}`"
         return Finding(need.name, "old", f"{version}, needs {need.oldest}", advice)
     try:
-        importlib.import_module("PIL" if need.name == "pillow" else need.name.replace("-", "_"))
+        importlib.import_module(_MODULES.get(need.name, need.name.replace("-", "_")))
     except Exception as error:  # a broken binary can raise anything
         advice = "remove the environment with `make clean` and run `make course` again"
         return Finding(need.name, "broken", f"{version}: {_first_line(error)}", advice)
@@ -295,20 +311,28 @@ def _engine_finding(provider, program) -> Finding:
 
 
 def _check_grading() -> Finding:
-    name = "grading sandbox"
     try:
-        from dsviz.commands.grade import lacking
-        from dsviz.grading.sandbox._threads import practice_nursery
+        from dsviz.grading.sandbox.isolation import isolation_here, steps_to_full_sandbox
 
-        nursery = practice_nursery({})
+        isolation = isolation_here()
     except (ImportError, DsvizError) as error:
-        return Finding(name, "broken", _first_line(error), INSTALL, True)
-    nursery.close()
-    if nursery.isolation == "bubblewrap":
-        return Finding(name, "ok", "bubblewrap", "", True)
-    return Finding(
-        name, "missing", "grades are for practice only", lacking(nursery.isolation), True
-    )
+        return Finding(_SANDBOX, "broken", _first_line(error), INSTALL, True)
+    if isolation == "bubblewrap":
+        return Finding(_SANDBOX, "ok", isolation, "", True)
+    advice = steps_to_full_sandbox(isolation)
+    return Finding(_SANDBOX, "missing", "you can grade only your own work", advice, True)
+
+
+def _check_classroom() -> Finding:
+    from dsviz.content._installation import STUDENT
+
+    if __version__.endswith(STUDENT):
+        advice = "only instructors need them, and they install the full package"
+        return Finding(_CLASSROOM, "missing", "this is the student package", advice, True)
+    if absent := [name for name in ("nbgrader", "copydetect") if not find_spec(name)]:
+        advice = 'to grade a class, run `pip install ".[classroom]"` in a clone of the repository'
+        return Finding(_CLASSROOM, "missing", f"needs {' and '.join(absent)}", advice, True)
+    return Finding(_CLASSROOM, "ok", "solutions, nbgrader and copydetect", "", True)
 
 
 def check_chromium() -> Finding:
