@@ -12,14 +12,10 @@ from glob import glob
 from pathlib import Path
 from typing import Any
 
-import nbformat
-from nbconvert.exporters import NotebookExporter
-from nbconvert.exporters.exporter import ResourcesDict
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
 from dsviz.classroom.packed import CannotUnpack
-from dsviz.classroom.resubmissions import _NEEDS_REVIEW, _stamped, forget_if_changed
-from dsviz.classroom.students import NoNotebook, notebook_at, plain_name, standing_for
+from dsviz.classroom.students import NoNotebook, notebook_at, plain_name
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading.lab import all_labs
@@ -83,35 +79,3 @@ def by_names_of_labs(autograde: Any) -> None:
     if slug in all_labs() and course.notebook_id in ("*", slug):
         for folder in glob(autograde._format_source(slug, course.student_id)):
             autograde.assignments[folder] = [str(Path(folder) / f"{slug}.ipynb")]
-
-
-class SubmissionExporter(NotebookExporter):
-    """Stands in place of nbgrader's reading of what was handed in; later steps read as ever."""
-
-    def __init__(self, *args: Any, **kw: Any) -> None:
-        super().__init__(*args, **kw)
-        if getattr(self.parent, "_sanitizing", False):
-            by_names_of_labs(self.parent)
-            for notebooks in self.parent.assignments.values():
-                notebook = Path(notebooks[0])
-                forget_if_changed(self.parent.coursedir, notebook, self._how, self.parent.force)
-
-    @property
-    def _how(self) -> str:
-        return "thorough" if self.config.JudgeExecute.get("thorough") else ""
-
-    def from_filename(
-        self, filename: str, resources: ResourcesDict | None = None, **kw: Any
-    ) -> tuple[str, ResourcesDict]:
-        """Return what nbgrader writes: first its copy of a submission, then the graded one."""
-        course, about = self.parent.coursedir, resources["nbgrader"]
-        if not getattr(self.parent, "_sanitizing", False):
-            graded, resources = super().from_filename(filename, resources=resources, **kw)
-            where = (course.submitted_directory, about["student"], about["assignment"])
-            handed_in = Path(course.format_path(*where)) / Path(filename).name
-            needs_review = bool(resources.get(_NEEDS_REVIEW))
-            return _stamped(graded, handed_in, self._how, needs_review), resources
-        folder = course.format_path(course.source_directory, ".", about["assignment"])
-        master = nbformat.read(Path(folder) / f"{about['notebook']}.ipynb", as_version=4)
-        made = rebuilt(standing_for(Path(filename))[0], master)
-        return self.from_notebook_node(made, resources=resources, **kw)

@@ -10,13 +10,17 @@ from __future__ import annotations
 
 import dataclasses
 import warnings
+from collections import Counter
 from pathlib import Path
 from typing import Any
 
+import nbformat
+from nbconvert.exporters import NotebookExporter
+from nbconvert.exporters.exporter import ResourcesDict
 from nbconvert.preprocessors import ClearMetadataPreprocessor
 from nbformat.v4 import new_output
 from nbgrader.api import Gradebook
-from nbgrader.converters import GenerateAssignment
+from nbgrader.converters import GenerateAssignment, NbGraderException
 from nbgrader.preprocessors import (
     AssignLatePenalties,
     CheckCellMetadata,
@@ -28,19 +32,25 @@ from nbgrader.preprocessors import (
 from nbgrader.preprocessors.base import NbGraderPreprocessor
 from traitlets import Bool, Unicode
 
+from dsviz.classroom._copies import REVIEW_NOTE, is_blank, is_reference
 from dsviz.classroom.course import secret_in
 from dsviz.classroom.feedback import framed, page
-from dsviz.classroom.handed_in import SubmissionExporter
-from dsviz.classroom.resubmissions import _NEEDS_REVIEW, ReleaseFeedback
+from dsviz.classroom.handed_in import by_names_of_labs, rebuilt
+from dsviz.classroom.nbgrader_export import FinalGrades
+from dsviz.classroom.resubmissions import _NEEDS_REVIEW, ReleaseFeedback, forget_if_changed, stamped
 from dsviz.classroom.students import standing_for, submission_at
+from dsviz.content._installation import require_full_package
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import Lab, Mark, Result, table
+from dsviz.grading.lab import Lab, Mark, Result, all_labs, table
 from dsviz.grading.release import STUB, ClearLabSolutions
+from dsviz.grading.sandbox.isolation import require_full_sandbox
 from dsviz.grading.submission import Submission
 from dsviz.grading.variant import variant
+
+_BESIDE_BLANK = f"beside the unsolved lab, {REVIEW_NOTE}"
 
 
 class JudgeExecute(NbGraderPreprocessor):
@@ -49,17 +59,36 @@ class JudgeExecute(NbGraderPreprocessor):
     secret = Unicode(
         "", help="path to the course secret, which gives each student different hidden seeds"
     ).tag(config=True)
-    thorough = Bool(False, help="search ten times as long, for grades that count").tag(config=True)
+    thorough = Bool(
+        True, help="search ten times as long; without it, grades are previews and are not exported"
+    ).tag(config=True)
+    no_sandbox = Bool(
+        False, help="grade without the full sandbox, although a submission can then read the secret"
+    ).tag(config=True)
+
+    def require_ready(self) -> None:
+        """Raise DsvizError unless a class can be graded here."""
+        require_full_package("grading a class")
+        if not self.no_sandbox:
+            require_full_sandbox("add c.JudgeExecute.no_sandbox = True to nbgrader_config.py")
+        if self.secret:
+            secret_in(Path(self.secret))
 
     def preprocess(self, nb: Any, resources: dict) -> tuple[Any, dict]:
         """Mark a notebook. Raises `InfrastructureError` when it cannot be judged: try again."""
+        self.require_ready()
         about = resources["nbgrader"]
+        if about["assignment"] not in all_labs():
+            raise DsvizError(f"{about['assignment']} is not a lab; name its folder after the lab")
+        asked = _graded_cells(nb, all_labs()[about["assignment"]])
+        self._name_points_set_by_hand(about)
         try:
-            handed_in = self._handed_in(about)
+            found, is_copy = _counting(_submitted(self.parent.parent.coursedir, about))
         except Version1Error:
             raise  # nbgrader then says that this student has no mark yet
         except DsvizError as error:
-            return self._filled(nb, None, [], f"{error}."), resources
+            return self._filled(nb, {}, [], f"{error}."), resources
+        handed_in = list(found.values())
         if self.secret:
             lab = variant(handed_in[0].lab, secret_in(Path(self.secret)), about["student"])
             handed_in = [dataclasses.replace(submission, lab=lab) for submission in handed_in]
@@ -69,12 +98,17 @@ class JudgeExecute(NbGraderPreprocessor):
         graded = [(grade(submission), submission) for submission in handed_in]
         result, submission = max(graded, key=lambda pair: pair[0].points)
         # A review may raise the points of a notebook that is not the best one yet.
-        if unclear := [one for one, _ in graded if one.to_dict().get("needs_review")]:
+        unclear = [one for one, _ in graded if one.to_dict().get("needs_review")]
+        if is_copy:
+            note = REVIEW_NOTE if is_reference(submission) else _BESIDE_BLANK
+            result = dataclasses.replace(result, notes=(note, *result.notes))
+            unclear = [result]
+        if unclear:
             self._ask_for_review(about, unclear[0])
             resources[_NEEDS_REVIEW] = True
         notes = ". ".join(result.notes)
         html = page(result, submission.lab.title, about["student"], f"{about['notebook']}.ipynb")
-        return self._filled(nb, submission.lab, list(result.marks), notes, html), resources
+        return self._filled(nb, asked, list(result.marks), notes, html), resources
 
     def _ask_for_review(self, about: dict[str, str], result: Result) -> None:
         """Warn, and flag the submission. Instructors set flags too, so only they remove one."""
@@ -85,31 +119,16 @@ class JudgeExecute(NbGraderPreprocessor):
             book.find_submission_notebook(about["notebook"], lab, student).flagged = True
             book.db.commit()
 
-    def _handed_in(self, about: dict[str, str]) -> list[Submission]:
-        """Read the files themselves, as `dsviz grade` does, and not what nbgrader made of them."""
-        course = self.parent.parent.coursedir
-        where = (course.submitted_directory, about["student"], about["assignment"])
-        path = Path(course.format_path(*where)) / f"{about['notebook']}.ipynb"
-        found: list[Submission] = []
-        for file in standing_for(path):
-            try:
-                submission = submission_at(file)
-            except Version1Error:
-                raise
-            except DsvizError as error:
-                raise DsvizError(str(error).replace(str(file), file.name)) from None
-            if submission.lab.slug != about["assignment"]:
-                raise DsvizError(
-                    f"this notebook is for {submission.lab.slug}, not for {about['assignment']}"
-                )
-            if submission not in found:
-                found.append(submission)
-        return found
+    def _name_points_set_by_hand(self, about: dict[str, str]) -> None:
+        student, lab = about["student"], about["assignment"]
+        with Gradebook(about["db_url"]) as book:
+            grades = book.find_submission_notebook(about["notebook"], lab, student).grades
+            if any(one.manual_score is not None for one in grades):
+                self.log.warning("%s keeps the points that you set by hand for %s.", student, lab)
 
     def _filled(
-        self, nb: Any, lab: Lab | None, marks: list[Mark], said: str, html: str = ""
+        self, nb: Any, asked: dict[str, str], marks: list[Mark], said: str, html: str = ""
     ) -> Any:
-        asked = {question.name: question.cell for question in lab.questions} if lab else {}
         for cell in nb.cells:
             about = cell.metadata.get("nbgrader", {})
             if cell.cell_type != "code":
@@ -119,8 +138,103 @@ class JudgeExecute(NbGraderPreprocessor):
                 continue
             subject = str(about.get("grade_id", "")).removeprefix("check-")
             own = [m for m in marks if subject == asked.get(m.name, "all")]
-            cell.outputs = _outputs(own, said, "" if subject in asked.values() else html)
+            cell.outputs = _outputs(own, said, html if subject == "all" else "")
         return nb
+
+
+class SubmissionExporter(NotebookExporter):
+    """Stands in place of nbgrader's reading of what was handed in; later steps read as ever."""
+
+    def __init__(self, *args: Any, **kw: Any) -> None:
+        super().__init__(*args, **kw)
+        self._judge = judge = JudgeExecute(parent=self)
+        if getattr(self.parent, "_sanitizing", False):
+            try:
+                judge.require_ready()
+            except DsvizError as error:
+                self.log.error("Nothing was graded: %s", error)
+                raise NbGraderException(str(error)) from None
+            if not judge.thorough:
+                self.log.warning("These grades are a preview, which `nbgrader export` leaves out.")
+            by_names_of_labs(self.parent)
+            for notebooks in self.parent.assignments.values():
+                notebook = Path(notebooks[0])
+                forget_if_changed(self.parent.coursedir, notebook, judge, self.parent.force)
+
+    def from_filename(
+        self, filename: str, resources: ResourcesDict | None = None, **kw: Any
+    ) -> tuple[str, ResourcesDict]:
+        """Return what nbgrader writes: first its copy of a submission, then the graded one."""
+        course, about = self.parent.coursedir, resources["nbgrader"]
+        handed_in = _submitted(course, about)
+        if not getattr(self.parent, "_sanitizing", False):
+            graded, resources = super().from_filename(filename, resources=resources, **kw)
+            needs_review = bool(resources.get(_NEEDS_REVIEW))
+            return stamped(graded, course, handed_in, self._judge, needs_review), resources
+        folder = course.format_path(course.source_directory, ".", about["assignment"])
+        master = nbformat.read(Path(folder) / f"{about['notebook']}.ipynb", as_version=4)
+        try:
+            shown = next(iter(_counting(handed_in)[0]))
+        except DsvizError:
+            shown = standing_for(handed_in)[0]
+        return self.from_notebook_node(rebuilt(shown, master), resources=resources, **kw)
+
+
+def _submitted(course: Any, about: dict[str, str]) -> Path:
+    where = (course.submitted_directory, about["student"], about["assignment"])
+    return Path(course.format_path(*where)) / f"{about['notebook']}.ipynb"
+
+
+def _counting(path: Path) -> tuple[dict[Path, Submission], bool]:
+    """Return the notebooks that may count, and whether the only work is our reference solution.
+
+    Reads the files themselves, as `dsviz grade` does, and not what nbgrader made of them. Raises
+    DsvizError if none is a notebook of the lab.
+    """
+    lab = path.parent.name
+    found: dict[Path, Submission] = {}
+    problems = []
+    for file in standing_for(path):
+        try:
+            submission = submission_at(file)
+        except Version1Error:
+            raise
+        except DsvizError as error:
+            problems.append(str(error).replace(str(file), file.name))
+            continue
+        if submission.lab.slug != lab:
+            problems.append(f"this notebook is for {submission.lab.slug}, not for {lab}")
+        elif submission not in found.values():
+            found[file] = submission
+    if not found:
+        raise DsvizError(problems[0])
+    own = {file: one for file, one in found.items() if not is_reference(one)}
+    started = {file: one for file, one in own.items() if not is_blank(one)}
+    return started or own or found, not started and len(own) < len(found)
+
+
+def _graded_cells(nb: Any, lab: Lab) -> dict[str, str]:
+    """Return the cell that has the points of each group of questions, without its "check-".
+
+    Groups may share one. Raises DsvizError unless the cells are worth what the lab puts in them.
+    """
+    cells = (cell.metadata.get("nbgrader", {}) for cell in nb.cells)
+    worth = {one["grade_id"]: one["points"] for one in cells if one.get("grade")}
+    shared = next((one.cell for one in lab.questions if f"check-{one.cell}" in worth), "all")
+    asked = {
+        one.name: one.cell if f"check-{one.cell}" in worth else shared for one in lab.questions
+    }
+    needed = Counter(all=lab.points)
+    for one in lab.questions:
+        needed["all"] -= one.points
+        needed[asked[one.name]] += one.points
+    for cell, points in needed.items():
+        if worth.get(f"check-{cell}") != points:
+            raise DsvizError(
+                f"the cell check-{cell} in source/{lab.slug} must be worth {points} points; "
+                f"correct it, and run `nbgrader generate_assignment {lab.slug} --force`"
+            )
+    return asked
 
 
 def _outputs(marks: list[Mark], said: str, html: str) -> list[Any]:
@@ -165,5 +279,7 @@ def configure(c: Any, course: Path, name: str = "dsviz") -> None:
         CheckCellMetadata,
     ]
     c.ExchangeFactory.release_feedback = ReleaseFeedback
+    c.ExportApp.plugin_class = FinalGrades
+    c.GenerateFeedback.force = True  # or a page keeps its points after you have changed them
     c.LimitOutput.max_lines = 200
     c.JudgeExecute.secret = str(course / "course.secret")

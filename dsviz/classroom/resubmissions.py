@@ -6,6 +6,7 @@ nbgrader expects every submission to come through its exchange, which adds a tim
 from __future__ import annotations
 
 import hashlib
+import inspect
 import json
 import shutil
 from glob import escape, glob
@@ -14,53 +15,104 @@ from typing import Any
 
 from nbgrader.api import Gradebook, MissingEntry
 from nbgrader.exchange.default import ExchangeReleaseFeedback
+from nbgrader.preprocessors import AssignLatePenalties
 
 from dsviz.classroom.students import notebook_at, standing_for
 from dsviz.errors import DsvizError
 from dsviz.grading._fingerprint import fingerprint
 
-_STAMP = "dsviz_graded"
-_NEEDS_REVIEW = "dsviz_needs_review"  # in nbgrader's resources and a graded notebook's metadata
+# In a graded notebook's metadata:
+_STAMP = "dsviz_graded"  # a hash of all that the grade depends on
+_WORK = "dsviz_submitted"  # a hash of the student's notebooks alone
+_IS_PREVIEW = "dsviz_preview"
+_NEEDS_REVIEW = "dsviz_needs_review"  # also in nbgrader's resources
 
 
-def forget_if_changed(course: Any, notebook: Path, _how: str = "", _force: bool = False) -> None:
+def forget_if_changed(course: Any, notebook: Path, judge: Any, force: bool) -> None:
     """Remove a submission's results unless they are complete and current, so that it is graded."""
     student, lab = notebook.parent.parent.name, notebook.parent.name
     if student in course.student_id_exclude.split(","):
         return
-    graded = Path(course.format_path(course.autograded_directory, student, lab))
-    try:
-        metadata = json.loads((graded / notebook.name).read_bytes())["metadata"]
-    except (OSError, ValueError, KeyError):  # missing or cut off
-        metadata = {}
-    awaits_review = metadata.get(_NEEDS_REVIEW) and not _is_reviewed(course, notebook)
-    if _force or awaits_review or metadata.get(_STAMP) != _digest(notebook, _how):
-        feedback = Path(course.format_path(course.feedback_directory, student, lab))
-        for folder in (graded, feedback):
-            if folder.exists():
+    metadata = _metadata(course, notebook)
+    is_current = metadata.get(_STAMP) == _stamp(course, notebook, judge)
+    is_enough = not (judge.thorough and metadata.get(_IS_PREVIEW))
+    if force or not is_current or not is_enough or _awaits_review(course, notebook, metadata):
+        for step in (course.autograded_directory, course.feedback_directory):
+            if (folder := Path(course.format_path(step, student, lab))).exists():
                 shutil.rmtree(folder)
 
 
-def _is_reviewed(course: Any, notebook: Path) -> bool:
-    """Whether an instructor has cleared the flag that the grader set."""
+def why_not_final(course: Any, notebook: Path) -> str:
+    """Say why the gradebook's score for a submission does not count yet, or return ""."""
+    metadata, work = _metadata(course, notebook), _digest(notebook)
+    autograde = f"`nbgrader autograde {notebook.parent.name}`"
+    if _STAMP not in metadata or metadata.get(_WORK, work) != work:  # older grades have no _WORK
+        return f"this submission has not been graded. Run {autograde}"
+    if metadata.get(_IS_PREVIEW):
+        return f"the grade is a preview. Run {autograde} without JudgeExecute.thorough = False"
+    if _awaits_review(course, notebook, metadata):
+        return "the grade needs a review. Set the points in the formgrader, and clear the flag"
+    return ""
+
+
+def _metadata(course: Any, notebook: Path) -> dict[str, Any]:
+    """Return the metadata of a submission's graded copy."""
+    student, lab = notebook.parent.parent.name, notebook.parent.name
+    graded = Path(course.format_path(course.autograded_directory, student, lab)) / notebook.name
+    try:
+        return dict(json.loads(graded.read_bytes())["metadata"])
+    except (OSError, ValueError, KeyError):  # missing or cut off
+        return {}
+
+
+def _awaits_review(course: Any, notebook: Path, metadata: dict[str, Any]) -> bool:
+    """Whether the grader has set a flag that no instructor has cleared."""
+    if not metadata.get(_NEEDS_REVIEW):
+        return False
     student, lab = notebook.parent.parent.name, notebook.parent.name
     with Gradebook(course.db_url) as book:
         try:
-            return not book.find_submission_notebook(notebook.stem, lab, student).flagged
+            return bool(book.find_submission_notebook(notebook.stem, lab, student).flagged)
         except MissingEntry:
-            return False
+            return True
 
 
-def _stamped(graded: str, notebook: Path, how: str, needs_review: bool = False) -> str:
+def stamped(graded: str, course: Any, notebook: Path, judge: Any, needs_review: bool) -> str:
     """Return a graded notebook that records what its grade depends on."""
     data = json.loads(graded)
-    data["metadata"][_STAMP] = _digest(notebook, how)
-    data["metadata"][_NEEDS_REVIEW] = needs_review
+    data["metadata"] |= {
+        _STAMP: _stamp(course, notebook, judge),
+        _WORK: _digest(notebook),
+        _IS_PREVIEW: not judge.thorough,
+        _NEEDS_REVIEW: needs_review,
+    }
     return json.dumps(data, indent=1) + "\n"
 
 
-def _digest(notebook: Path, how: str) -> str:
-    digest = hashlib.sha256(f"{fingerprint()} {how}".encode())
+def _stamp(course: Any, notebook: Path, judge: Any) -> str:
+    return _digest(notebook, f"{fingerprint()} {_lateness(course, notebook, judge.config)}")
+
+
+def _lateness(course: Any, notebook: Path, config: Any) -> str:
+    """Return what a late penalty depends on, because nbgrader computes it only while it grades."""
+    student, lab = notebook.parent.parent.name, notebook.parent.name
+    with Gradebook(course.db_url) as book:
+        try:
+            seconds = book.find_submission(lab, student).total_seconds_late
+        except MissingEntry:
+            return ""
+    if not seconds:
+        return ""
+    rule = AssignLatePenalties(config=config).plugin_class(config=config)
+    try:
+        code = Path(inspect.getfile(type(rule))).read_bytes()
+    except (OSError, TypeError):  # defined in nbgrader_config.py
+        code = b""
+    return f"{seconds} {type(rule).__name__} {code!r} {getattr(rule, 'penalty_method', '')}"
+
+
+def _digest(notebook: Path, settings: str = "") -> str:
+    digest = hashlib.sha256(settings.encode())
     for path in standing_for(notebook):
         try:
             digest.update(notebook_at(path))

@@ -1,6 +1,7 @@
 """An instructor's walk with nbgrader, by its own commands: from an empty folder to marks."""
 
 import csv
+import dataclasses
 import json
 import os
 import re
@@ -10,10 +11,16 @@ from html import unescape
 
 import pytest
 from labtools import ROOT, notebook, released_lab, written
+from nbgrader.api import Gradebook
 
 from dsviz.classroom.many import grade_folder, local, notebooks
+from dsviz.grading.grade import grade
+from dsviz.grading.lab import all_labs
+from dsviz.grading.submission import read_submission
+from dsviz.grading.variant import read_secret, variant
 
 SLUG = "04-quorum"
+QUICK = "--JudgeExecute.thorough=False"
 PATH = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]  # nbgrader runs alembic
 
 
@@ -30,6 +37,11 @@ def command(folder, *words, seconds=280, status=0):
     )
     assert run.returncode == status, run.stdout + run.stderr
     return run.stdout + run.stderr
+
+
+def exported(course, column="score"):
+    with open(course / "grades.csv", encoding="utf-8") as file:
+        return {line["student_id"]: line[column] for line in csv.DictReader(file)}
 
 
 def handed_in(course):
@@ -71,9 +83,7 @@ def test_from_an_empty_folder_to_exported_marks(tmp_path):
     said = command(course, "nbgrader", "autograde", SLUG)
     assert "There was an error" not in said
     command(course, "nbgrader", "export")
-    with open(course / "grades.csv", encoding="utf-8") as file:
-        exported = {line["student_id"]: float(line["raw_score"]) for line in csv.DictReader(file)}
-    assert exported == deserved
+    assert {who: float(got) for who, got in exported(course, "raw_score").items()} == deserved
 
     command(course, "nbgrader", "generate_feedback", SLUG)
     feedback = (course / "feedback" / "ada" / SLUG / f"{SLUG}.html").read_text(encoding="utf-8")
@@ -98,7 +108,7 @@ def test_from_an_empty_folder_to_exported_marks(tmp_path):
 
 
 def autograded(tmp_path, slug):
-    """Return the scores of the solution (bob) and the blank lab (cleo)."""
+    """Return the quick scores of the solution (bob) and the blank lab (cleo)."""
     course = tmp_path / "fall"
     command(tmp_path, "dsviz", "classroom", "fall")
     command(course, "nbgrader", "generate_assignment", slug)
@@ -106,10 +116,9 @@ def autograded(tmp_path, slug):
     for student, file in {"bob": new, "cleo": blank}.items():
         (course / "submitted" / student / slug).mkdir(parents=True)
         (course / "submitted" / student / slug / f"{slug}.ipynb").write_bytes(file.read_bytes())
-    assert "There was an error" not in command(course, "nbgrader", "autograde", slug)
-    command(course, "nbgrader", "export")
-    with open(course / "grades.csv", encoding="utf-8") as file:
-        return {line["student_id"]: float(line["raw_score"]) for line in csv.DictReader(file)}
+    command(course, "nbgrader", "autograde", slug, QUICK, seconds=900)
+    with Gradebook(f"sqlite:///{course / 'gradebook.db'}") as book:
+        return {one.student.id: one.score for one in book.assignment_submissions(slug)}
 
 
 @pytest.mark.parametrize("beside", [(), ("05-idempotence-blank.ipynb",)], ids=["alone", "second"])
@@ -128,8 +137,18 @@ def test_a_notebook_of_version_1_is_not_graded_and_the_others_are(tmp_path, besi
     assert "commit 75bfdb57" in said
     graded = course.glob(f"autograded/*/{slug}/*.ipynb")
     assert [path.parent.parent.name for path in graded] == ["bob"]
+    said = command(course, "nbgrader", "export", status=1)
+    assert f"ada has no score for {slug}: this submission has not been graded" in said
+    assert exported(course) == {"ada": "", "bob": "0.0"}
 
 
 @pytest.mark.slow
-def test_a_design_problem_is_graded(tmp_path):
-    assert autograded(tmp_path, "P3-chat") == {"bob": 10, "cleo": 0}
+@pytest.mark.parametrize("slug", all_labs())
+def test_both_routes_give_the_solution_and_the_blank_lab_the_same_points(tmp_path, slug):
+    scores = autograded(tmp_path, slug)
+    secret = read_secret(tmp_path / "fall" / "course.secret")
+    for student, score in scores.items():
+        read = read_submission(tmp_path / "fall" / "submitted" / student / slug / f"{slug}.ipynb")
+        seeded = dataclasses.replace(read, lab=variant(read.lab, secret, student))
+        assert grade(seeded).points == score
+    assert scores == {"bob": 10, "cleo": 0}

@@ -1,0 +1,92 @@
+"""``nbgrader export``, without the scores that must not be imported yet."""
+
+from __future__ import annotations
+
+import csv
+import io
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from nbgrader.api import Gradebook, MissingEntry
+from nbgrader.plugins import ExportPlugin
+
+from dsviz._files import write_atomically
+from dsviz.classroom.resubmissions import why_not_final
+
+# nbgrader's own. Its exporter cannot leave a score out, and does not quote a comma in a name.
+_COLUMNS = (
+    "assignment", "duedate", "timestamp", "student_id", "last_name", "first_name", "email",
+    "raw_score", "late_submission_penalty", "score", "max_score",
+)  # fmt: skip
+
+
+class FinalGrades(ExportPlugin):  # type: ignore[misc]
+    """Writes nbgrader's CSV file. A score that is not final is empty, and the exit status is 1."""
+
+    def export(self, gradebook: Gradebook) -> None:
+        """Write the file, and name each student whose score it lacks."""
+        path = Path(self.to or "grades.csv")
+        if path.is_file() and not _is_export(path):
+            self.parent.fail("%s is not an earlier export. Choose another file with --to.", path)
+        pending = {(lab, student): why for lab, student, why in self._pending(gradebook)}
+        text = io.StringIO()
+        table = csv.writer(text, lineterminator="\n")
+        table.writerow(_COLUMNS)
+        for lab in gradebook.assignments:
+            for student in gradebook.students:
+                if self._is_selected(lab.name, student.id):
+                    is_final = (lab.name, student.id) not in pending
+                    table.writerow(_row(gradebook, lab, student, is_final))
+        self._write(path, text.getvalue())
+        for (lab, student), why in pending.items():
+            self.log.error("%s has no score for %s: %s.", student, lab, why)
+        if pending:
+            self.parent.fail("%s has all other scores.", path)
+
+    def _is_selected(self, lab: str, student: str) -> bool:
+        options = ((lab, self.assignment), (student, self.student))
+        return all(not chosen or name in map(str, chosen) for name, chosen in options)
+
+    def _pending(self, gradebook: Gradebook) -> Iterator[tuple[str, str, str]]:
+        """Go by the folders, because the gradebook lacks a student who has never been graded."""
+        course = self.parent.coursedir
+        for lab in gradebook.assignments:
+            for student, folder in _submitted(course, lab.name):
+                for notebook in lab.notebooks if self._is_selected(lab.name, student) else ():
+                    if why := why_not_final(course, folder / f"{notebook.name}.ipynb"):
+                        yield lab.name, student, why
+
+    def _write(self, path: Path, text: str) -> None:
+        self.log.info("Exporting grades to %s", path)
+        try:
+            if path.exists() and not path.is_file():  # such as /dev/stdout
+                path.write_text(text, encoding="utf-8")
+            else:
+                write_atomically(path.resolve(), text)
+        except OSError as error:
+            self.parent.fail("Could not write %s: %s.", path, error.strerror)
+
+
+def _submitted(course: Any, lab: str) -> list[tuple[str, Path]]:
+    folders = sorted(Path(course.root, course.submitted_directory).glob(f"*/{lab}"))
+    return [(one.parent.name, one) for one in folders if not one.parent.name.startswith(".")]
+
+
+def _is_export(path: Path) -> bool:
+    heading = ",".join(_COLUMNS)
+    with path.open(encoding="utf-8-sig", errors="replace") as file:
+        return file.read(len(heading)) in ("", heading)
+
+
+def _row(gradebook: Gradebook, lab: Any, student: Any, is_final: bool) -> list[object]:
+    try:
+        submission = gradebook.find_submission(lab.name, student.id)
+    except MissingEntry:
+        timestamp, score, penalty = None, 0.0, 0.0
+    else:
+        timestamp, score = submission.timestamp, submission.score
+        penalty = submission.late_submission_penalty
+    who = (student.id, student.last_name, student.first_name, student.email)
+    scores = (score, penalty, max(0.0, score - penalty)) if is_final else (None, None, None)
+    return [lab.name, lab.duedate, timestamp, *who, *scores, lab.max_score]
