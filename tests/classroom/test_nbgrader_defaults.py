@@ -15,7 +15,7 @@ from nbgrader.api import Gradebook
 
 from dsviz.classroom._copies import REVIEW_NOTE
 from dsviz.classroom.course import make_course
-from dsviz.classroom.nbgrader import _graded_cells
+from dsviz.classroom.nbgrader import JudgeExecute, _graded_cells
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import read_submission
@@ -230,3 +230,11 @@ def test_every_point_of_a_lab_has_a_graded_cell(slug):
     cells["check-all"].metadata.nbgrader.points = 80
     with pytest.raises(DsvizError, match=r"check-all .* must be worth"):
         _graded_cells(master, lab)
+
+
+def test_the_student_package_does_not_grade_a_class(monkeypatch):
+    """It could not recognize a copy of the reference solution."""
+    JudgeExecute(no_sandbox=True).require_ready()
+    monkeypatch.setattr("dsviz.content._installation.__version__", "1.0+student")
+    with pytest.raises(DsvizError, match="needs the full package"):
+        JudgeExecute(no_sandbox=True).require_ready()
