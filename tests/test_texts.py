@@ -141,7 +141,7 @@ def test_json_stays_json_on_such_a_console(tmp_path, whole_class):
     notebook.parent.mkdir(parents=True)
     notebook.write_bytes(LAB.read_bytes())
     graded = [tmp_path / "class", "--out", tmp_path / "out"] if whole_class else [notebook]
-    done = in_c_locale("grade", *graded, "--json")
+    done = in_c_locale("grade", *graded, "--json", cwd=tmp_path)
     assert "José😀" in str(json.loads(done.stdout))
 
 
@@ -153,10 +153,14 @@ def test_a_progress_bar_leaves_no_coloured_stripe_in_a_notebook(monkeypatch):
     assert progress_stream() is stdout
 
 
-def in_c_locale(*arguments: str | Path) -> subprocess.CompletedProcess[bytes]:
+def in_c_locale(
+    *arguments: str | Path, cwd: Path | None = None
+) -> subprocess.CompletedProcess[bytes]:
     locale = {"LC_ALL": "C", "PYTHONCOERCECLOCALE": "0", "PYTHONUTF8": "0", "PYTHONIOENCODING": ""}
     command = [sys.executable, "-m", "dsviz", *arguments]
-    return subprocess.run(command, env=os.environ | locale, capture_output=True, check=False)
+    return subprocess.run(
+        command, env=os.environ | locale, cwd=cwd, capture_output=True, check=False
+    )
 
 
 @pytest.mark.parametrize("saved", ["run.txt", "run.html", "résumé.jsonl"])
@@ -188,7 +192,7 @@ def test_a_class_with_accented_names_is_graded_in_an_ascii_locale(tmp_path, pack
     else:
         (submissions / "José").mkdir(parents=True)
         (submissions / "José" / LAB.name).write_bytes(LAB.read_bytes())
-    done = in_c_locale("grade", submissions, "--jobs", "1", "--out", tmp_path / "out")
+    done = in_c_locale("grade", submissions, "--jobs", "1", "--out", tmp_path / "out", cwd=tmp_path)
     assert done.returncode == 0, done.stderr
     assert done.stdout.isascii()
     assert "José" in (tmp_path / "out" / "marks.csv").read_text(encoding="utf-8")

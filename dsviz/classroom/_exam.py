@@ -19,7 +19,7 @@ from dsviz.classroom import _pools
 from dsviz.classroom._exam_kinds import MINUTES_EACH, choose, listing, offered
 from dsviz.classroom.many import results_name
 from dsviz.classroom.roster import Roster, _id, squashed
-from dsviz.classroom.spreadsheet import as_text, write_sheet
+from dsviz.classroom.spreadsheet import as_text, sheet_bytes
 from dsviz.errors import DsvizError
 from dsviz.practice._html import inline
 from dsviz.practice._kinds import Generator, lessons, texts
@@ -169,7 +169,7 @@ def _write_files(exam: Exam, students: Sequence[Student], out: Path, pool: int, 
     write_atomically(out / "all-forms.html", exam.document(forms))
     write_atomically(out / "all-keys.html", exam.document(sheets))
     write_atomically(out / "kinds.txt", listing(exam.kinds) + "\n")
-    write_sheet(out / "answers.csv", rows)
+    (out / "answers.csv").write_bytes(sheet_bytes(rows))
     if pools:
         (out / "canvas-qti.zip").write_bytes(canvas)
         (out / "moodle.xml").write_bytes(_pools.moodle(exam.title, pools))

@@ -49,6 +49,14 @@ def match(roster: Roster, submitters: Sequence[Submitter], members: Roster | Non
     return alone
 
 
+def people_of(
+    roster: Roster, submitters: Sequence[Submitter], members: Roster | None
+) -> dict[Submitter, str]:
+    """Return who each submitter is, by the roster's names and ids."""
+    rows = match(roster, list(dict.fromkeys(submitters)), members).rows
+    return {who: "; ".join(map(roster.identity, places)) for who, places in rows.items()}
+
+
 def group_advice(submitters: Sequence[Submitter]) -> str:
     """Say how to grade a group assignment, if these submitters could be groups."""
     platforms = {one.platform for one in submitters}

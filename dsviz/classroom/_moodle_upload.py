@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import re
 import tomllib
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from dsviz.classroom._formats import _MODIFIED, cells
-from dsviz.classroom._points import NO_GRADE
+from dsviz.classroom._points import NO_GRADE, as_number
 from dsviz.classroom.roster import Roster, squashed
 
 ALLOW_UPDATES = (
@@ -18,6 +18,17 @@ ALLOW_UPDATES = (
 
 #: How the status of a submission that was never handed in begins, in some of Moodle's languages.
 _DRAFT = re.compile(r"(?i)draft|entwurf|brouillon|borrador|bozza|rascunho|kladwerk|concept")
+
+
+def time_columns(roster: Roster) -> list[int]:
+    """Return a worksheet's columns with the times of the submission and of the grade."""
+    assert roster._worksheet is not None
+    rows = [roster.rows[place] for place in roster.students]
+    # After the maximum: perhaps the workflow state, whether the grade can be changed, the time
+    # of the submission, perhaps its text, and the time of the grade.
+    later = range((roster._worksheet.maximum or roster._worksheet.grade) + 1, len(roster.head))
+    times = [i for i in later if all(map(_MODIFIED.fullmatch, cells(rows, i)))][:2]
+    return sorted({*times, *filter(None, [roster.column("Last modified (grade)")])})
 
 
 class MoodleUpload:
@@ -34,14 +45,11 @@ class MoodleUpload:
         self.doubt, self.misses_some = "", False
         if roster._worksheet is None:
             return
-        grade, maximum = roster._worksheet.grade, roster._worksheet.maximum
+        grade = roster._worksheet.grade
         rows = [roster.rows[place] for place in roster.students]
-        # After the maximum: perhaps the workflow state, whether the grade can be changed, the time
-        # of the submission, perhaps its text, and the time of the grade.
-        later = range((maximum or grade) + 1, len(roster.head))
-        times = [i for i in later if all(map(_MODIFIED.fullmatch, cells(rows, i)))][:2]
+        times = time_columns(roster)
         changeable = roster.column("Grade can be changed")
-        if changeable is None and times and times[0] - 1 in later:
+        if changeable is None and times and times[0] - 1 > (roster._worksheet.maximum or grade):
             changeable = times[0] - 1
         if changeable is not None:
             self._find_locked(changeable)
@@ -53,13 +61,18 @@ class MoodleUpload:
             if has_record:
                 self._needs_option.add(place)
 
-    def advice(self, changed: Iterable[int]) -> list[str]:
+    def advice(self, changed: Mapping[int, str]) -> list[str]:
         """Return what the instructor has to know before uploading new grades in these rows."""
         lines = [f"  {self.doubt}"] if self.doubt else []
         if count := len(self._needs_option.intersection(changed)):
             lines.append(
                 f"  Moodle may skip {count} of these grades unless you {ALLOW_UPDATES}, because "
                 "it misreads a date of last modification in another time zone, language or format."
+            )
+        zeros = [self._roster.name(place) for place in changed if not as_number(changed[place])]
+        if zeros and self._roster._worksheet:
+            lines.append(
+                f"  A newer Moodle skips a grade of 0, so check these there: {'; '.join(zeros)}."
             )
         return lines
 

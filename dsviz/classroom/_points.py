@@ -7,7 +7,7 @@ import re
 
 from dsviz.classroom._formats import BLACKBOARD_SUFFIX
 from dsviz.classroom.platforms import BLACKBOARD, BRIGHTSPACE, CANVAS
-from dsviz.classroom.roster import Roster, is_points_possible
+from dsviz.classroom.roster import Roster
 
 #: What platforms write, in lower case, in a cell that has no grade.
 NO_GRADE = ("", "-", "ex", "n/a", "needs grading", "in progress")
@@ -22,6 +22,7 @@ _NUMBER = r"(\d(?:[\d.,]|\s(?=\d{3}))*)"
 _SCIENTIFIC = re.compile(r"\d+([.,]\d+)?E[+-]?\d+", re.IGNORECASE)  # as spreadsheets write it
 #: Canvas translates "(read only)".
 _READ_ONLY = re.compile(r"[(（]\D+[)）]|read.only", re.IGNORECASE)
+_PASS_OR_FAIL = re.compile(r"\s*((in)?complete|pass|fail)(\W+(incomplete|fail))?\s*", re.IGNORECASE)
 _PERCENTAGE = re.compile(r"p[eo]u?rcent|pro[cz]ent|%", re.IGNORECASE)
 
 
@@ -34,7 +35,7 @@ def stated_maximum(roster: Roster, column: int, place: int) -> str | None:
     """Return the text that says what a cell is out of, or None if this roster has no such text."""
     heading = roster.head[column]
     if roster.platform == CANVAS:
-        return next((row[column].strip() for row in roster.rows if is_points_possible(row)), None)
+        return roster.possible[column].strip() if roster.possible else None
     if roster._worksheet and roster._worksheet.maximum is not None:
         return roster.rows[place][roster._worksheet.maximum].strip()
     if roster.platform == BLACKBOARD and (details := _blackboard_details(heading)):
@@ -68,6 +69,12 @@ def why_no_points(roster: Roster, column: int) -> str:
             f"has a scale ({', '.join(maximum.splitlines())}) instead of points. Set the "
             "assignment's grade type to Point and download the worksheet again, or grade without "
             "--roster and enter the grades from grades.csv by hand"
+        )
+    grades = [maximum, *(roster.rows[place][column] for place in roster.students)]
+    if roster.platform == CANVAS and any(map(_PASS_OR_FAIL.fullmatch, grades)):
+        return (
+            "is graded as Complete or Incomplete, and takes no points. Set the assignment to "
+            "display its grade as Points, and export the gradebook again"
         )
     if roster.platform == CANVAS and maximum and as_number(maximum) is None:
         if _READ_ONLY.fullmatch(maximum):

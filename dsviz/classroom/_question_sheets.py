@@ -16,7 +16,7 @@ from tqdm import tqdm
 
 from dsviz._files import write_atomically
 from dsviz.classroom.feedback import MOST_EVENTS
-from dsviz.classroom.many import Row, results_name, task_of
+from dsviz.classroom.many import Row, Settings, task_of
 from dsviz.classroom.work import Task
 from dsviz.content._steps import is_problem
 from dsviz.draw.columns import as_json
@@ -36,6 +36,7 @@ from dsviz.grading._questions.finder import (
 from dsviz.grading.lab import Classes, lab_named
 from dsviz.grading.run import Stopped
 from dsviz.grading.sandbox.cpu import one_cpu
+from dsviz.grading.sandbox.isolation import require_full_sandbox
 from dsviz.grading.sandbox.nursery import InfrastructureError
 from dsviz.grading.sandbox.pool import Pool
 from dsviz.grading.variant import seed_of
@@ -54,7 +55,7 @@ Sheet = dict[str, Any]
 
 
 def write_sheets(
-    rows: Sequence[Row], root: Path, out: Path, executor: Executor, secret: str
+    rows: Sequence[Row], root: Path, out: Path, executor: Executor, settings: Settings
 ) -> list[str]:
     """Write the pages for each student's best notebook of a lab, and return what to say of them."""
     folder, sheets, futures = out / FOLDER, dict[str, Sheet](), {}
@@ -62,14 +63,14 @@ def write_sheets(
     best = {(row["student"], row["lab"]): row for row in marked}
     chosen = [best[who] for who in sorted(best)]
     for row in chosen:
-        task, key = task_of(row["student"], root / row["file"], root, secret)
-        saved = folder / "keys" / f"{results_name(row['file'])}.json"
+        task, key = task_of(row["student"], root / row["file"], root, settings)
+        saved = folder / "keys" / f"{row['name']}.json"
         if not isinstance(task, Task):
             sheets[row["file"]] = {"reason": "the notebook cannot be read"}
         elif (stored := _stored(saved)).get("key") == key:
             sheets[row["file"]] = stored
         else:
-            seed = str(seed_of(secret, f"{task.lab}/questions", task.student, 0))
+            seed = str(seed_of(settings.secret or "", f"{task.lab}/questions", task.student, 0))
             futures[row["file"]] = executor.submit(partial(sheet_of, seed=seed), task), saved, key
     for file, (future, saved, key) in tqdm(futures.items(), unit="sheet", disable=None):
         try:
@@ -88,9 +89,6 @@ def _stored(path: Path) -> Sheet:
 
 
 def _write_pages(rows: Sequence[Row], folder: Path) -> list[str]:
-    for old in folder.glob("keys/*.json"):  # its notebook may have been replaced
-        for part in ("sheets", "keys"):
-            (folder / part / f"{old.stem}.html").unlink(missing_ok=True)
     pages, lines = [], []
     for row in rows:
         who, questions = f"{row['student']} ({row['lab']})", row["sheet"].get("questions", ())
@@ -102,7 +100,7 @@ def _write_pages(rows: Sequence[Row], folder: Path) -> list[str]:
         lab = lab_named(row["lab"])
         about = {"student": row["student"], "lab": lab.slug, "title": lab.title}
         pages.append(about | {"rules": rules.titles(lab), "questions": questions})
-        name = f"{results_name(row['file'])}.html"
+        name = f"{row['name']}.html"
         write_atomically(folder / "sheets" / name, _page("question_sheets.html", sheets=pages[-1:]))
         write_atomically(folder / "keys" / name, _key(pages[-1]))
     write_atomically(folder / "all-sheets.html", _page("question_sheets.html", sheets=pages))
@@ -125,6 +123,8 @@ def _key(sheet: Mapping[str, Any]) -> str:
 
 def sheet_of(task: Task, seed: str) -> Sheet:
     """Make the questions about one notebook, whose code runs only in the sandbox."""
+    if task.sandboxed:
+        require_full_sandbox()
     submission = task.submission()
     lab, code = submission.lab, submission.code()
     if lab._guide is None:

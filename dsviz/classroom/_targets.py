@@ -4,12 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 
+from dsviz.classroom._imports import Given, key_of
 from dsviz.classroom._matching import Matches
-from dsviz.classroom._points import NO_GRADE
-from dsviz.classroom.columns import _grades_in, _unconfirmed, add_column, chosen_columns, column_of
-from dsviz.classroom.platforms import MOODLE, Submitter
+from dsviz.classroom._points import NO_GRADE, as_number
+from dsviz.classroom.columns import (
+    _grades_in,
+    _unconfirmed,
+    add_column,
+    by_lab,
+    column_of,
+    maximum_of,
+)
+from dsviz.classroom.platforms import CANVAS, MOODLE, Submitter
 from dsviz.classroom.roster import WORKSHEET, Roster
 from dsviz.errors import DsvizError
+from dsviz.grading.lab import all_labs
 
 Owners = dict[str, dict[int, list[Submitter]]]  # by lab and row
 
@@ -25,23 +34,30 @@ def owners_of(matches: Matches, labs: Mapping[Submitter, Iterable[str]]) -> Owne
 
 
 def target_columns(
-    roster: Roster, matches: Matches, owners: Owners, options: Sequence[str]
+    roster: Roster,
+    matches: Matches,
+    owners: Owners,
+    options: Sequence[str],
+    given: Mapping[str, Given],
 ) -> dict[str, int]:
     """Return each lab's column, and add those that are missing. Raises DsvizError when in doubt."""
     labs = sorted(set(owners) - {""})
     usual = max(labs, key=lambda lab: len(owners[lab]), default="")
     if roster.platform == WORKSHEET and len(labs) > 1:
         raise DsvizError(f"{roster.path} has room for one lab; add --lab {usual}")
-    chosen = chosen_columns(options, labs) if labs else {}
+    chosen = by_lab("--column", options, labs) if labs else {}
     # Only participant numbers prove that a worksheet and an export are of the same assignment.
     proven = not matches.groups and all(one.platform == MOODLE for one in matches.rows)
     used: dict[int, str] = {}
     for lab in labs:
-        column = column_of(roster, lab, chosen.get(lab))
+        # A column that an earlier run has filled for these students needs no second confirmation.
+        earlier = (given.get(key_of(lab, roster.name(place))) for place in roster.students)
+        known = next((one.heading for one in earlier if one and one.heading in roster.head), None)
+        column = column_of(roster, lab, chosen.get(lab, known))
         if column is None:
             column = add_column(roster, lab)
         elif lab not in chosen and _grades_in(roster, column):
-            if roster.platform == WORKSHEET and not proven:
+            if roster.platform == WORKSHEET and not (proven or known):
                 raise _unconfirmed(roster, lab, column, "already has grades")
             if _is_stray(roster, column, owners[lab], owners[usual]):
                 doubt = (
@@ -52,6 +68,29 @@ def target_columns(
         if used.setdefault(column, lab) != lab:
             raise DsvizError(f"{used[column]} and {lab} need different columns; use --column")
     return {lab: column for column, lab in used.items()}
+
+
+def maxima_of(
+    roster: Roster, columns: Mapping[str, int], options: Sequence[str]
+) -> dict[str, float]:
+    """Return what each lab's column is out of. Raises DsvizError instead of guessing."""
+    chosen, maxima = by_lab("--max-points", options, list(columns)) if columns else {}, {}
+    for lab, column in columns.items():
+        heading, stated = roster.head[column], maximum_of(roster, column, roster.students[0])
+        wanted = as_number(chosen.get(lab, ""), thousands=False)
+        if lab in chosen and not wanted:
+            raise DsvizError(f"--max-points {chosen[lab]} must be a number above 0")
+        if stated and wanted and stated != wanted:
+            raise DsvizError(f"{heading!r} is worth {stated:g} points; leave out --max-points")
+        # We have made a column of that name, and Canvas is told what it is worth.
+        is_ours = heading == lab and roster.platform in ("", CANVAS)
+        maxima[lab] = stated or wanted or all_labs()[lab].points * is_ours
+        if not maxima[lab]:
+            raise DsvizError(
+                f"{roster.path} does not say how many points {heading!r} is worth; add "
+                f"--max-points {lab}=NUMBER"
+            )
+    return maxima
 
 
 def _is_stray(

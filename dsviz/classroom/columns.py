@@ -8,7 +8,7 @@ from collections.abc import Sequence
 
 from dsviz.classroom._points import NO_GRADE, as_number, stated_maximum, title_of, why_no_points
 from dsviz.classroom.platforms import BRIGHTSPACE
-from dsviz.classroom.roster import Roster, is_points_possible, squashed
+from dsviz.classroom.roster import Roster, squashed
 from dsviz.content._steps import is_problem
 from dsviz.errors import DsvizError, listed
 from dsviz.grading.lab import all_labs
@@ -21,16 +21,16 @@ _DERIVED = re.compile(
 _MENTIONS, _LIKELY, _EXACT = 1, 2, 3
 
 
-def chosen_columns(options: Sequence[str], labs: Sequence[str]) -> dict[str, str]:
-    """Return the heading that each ``--column [LAB=]HEADING`` assigns to a lab."""
+def by_lab(name: str, options: Sequence[str], labs: Sequence[str]) -> dict[str, str]:
+    """Return the value that each option such as ``--column [LAB=]HEADING`` assigns to a lab."""
     chosen = {}
     for option in options:
         lab, _, heading = option.partition("=")
         if lab not in all_labs():
             if len(labs) != 1:
-                raise DsvizError(f"say which lab goes to {option!r}: --column 'LAB={option}'")
+                raise DsvizError(f"say which lab goes to {option!r}: {name} 'LAB={option}'")
             lab, heading = labs[0], option
-        chosen[lab] = heading
+        chosen[lab] = heading or lab
     return chosen
 
 
@@ -50,6 +50,12 @@ def column_of(roster: Roster, lab: str, heading: str | None) -> int | None:
         column, fit = _only(roster, lab, [roster._worksheet.grade]), _EXACT
     else:
         fits = {i: fit for i, title in titles.items() if (fit := _fit(title, lab))}
+        if not fits and roster.platform:  # the submissions came from one of its assignments
+            raise DsvizError(
+                f"no column of {roster.path} is named after {lab}. Choose one with --column "
+                f"'{lab}=HEADING', or add a new one with --column {lab}={lab}. Its columns are "
+                f"{listed(set(titles.values()))}"
+            )
         if not fits:
             return None
         column = _only(roster, lab, [i for i in fits if fits[i] == _EXACT] or list(fits))
@@ -118,7 +124,6 @@ def _grades_in(roster: Roster, column: int) -> list[str]:
 def _unconfirmed(roster: Roster, lab: str, column: int, doubt: str) -> DsvizError:
     """Return an error that states a doubt about a column, and the options that settle it."""
     title = title_of(roster.head[column])
-    verb = "overwrite its grades" if _grades_in(roster, column) else "use it"
     other = "name another column in the same way"
     if roster._worksheet:
         other = "pass the worksheet of the right assignment"
@@ -126,7 +131,7 @@ def _unconfirmed(roster: Roster, lab: str, column: int, doubt: str) -> DsvizErro
         other += f", or add a new one with --column {lab}={lab}"
     option = shlex.quote(f"{lab}={title}")
     return DsvizError(
-        f"the column {title!r} {doubt}. To {verb}, add --column {option}. Otherwise, {other}"
+        f"the column {title!r} {doubt}. To use it, add --column {option}. Otherwise, {other}"
     )
 
 
@@ -136,7 +141,7 @@ def add_column(roster: Roster, lab: str) -> int:
     column = len(roster.head) - brightspace
     roster.head.insert(column, f"{lab} Points Grade" if brightspace else lab)
     for row in roster.rows:
-        row.insert(column, str(all_labs()[lab].points) if is_points_possible(row) else "")
+        row.insert(column, "")
     return column
 
 

@@ -11,6 +11,7 @@ from dsviz.grading.lab import all_labs
 from dsviz.grading.variant import make_secret, read_secret
 
 ROOT = notebooks_of("solutions").parent
+SECRET = "course.secret"
 
 CONFIG = '''\
 """nbgrader for the course {name!r}: the dsviz grader assigns the grades."""

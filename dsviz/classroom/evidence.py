@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
+import re
+from dataclasses import replace
 from typing import Any
 
 from dsviz.classroom.feedback import _run
 from dsviz.draw.columns import as_json
 from dsviz.grading.lab import Result
 from dsviz.grading.submission import Submission
+from dsviz.trace import _exceptions
 
 MOST_EVENTS = 20_000  # a longer run is described in words, to keep the page small
+_NOT_NAMES = {"file", "submission"}  # platforms put these into a label
 
 
-def evidence(submission: Submission, result: Result) -> dict[str, Any]:
-    """Return the student's code, and the shortest failing run of each broken rule, by number."""
+def evidence(submission: Submission, result: Result, student: str) -> dict[str, Any]:
+    """Return the student's code, and the shortest failing run of each broken rule, by number.
+
+    A run is `anonymous` if it quotes neither the student's name nor a line of their code.
+    """
     runs: dict[str, dict[str, Any]] = {}
     for mark in result.marks:
         if mark.report is None or mark.report.rule is None or mark.trace is None:
@@ -21,8 +28,20 @@ def evidence(submission: Submission, result: Result) -> dict[str, Any]:
         rule, events = str(mark.report.rule), len(mark.trace.rows)
         if rule in runs and runs[rule]["events"] <= events:
             continue
-        runs[rule] = {"events": events, "report": mark.report.to_dict(), "player": ""}
-        if events <= MOST_EVENTS:
-            runs[rule]["player"] = as_json(_run(mark))
+        # What a student logs is free text, and their own feedback has it.
+        trace = replace(mark.trace, records=[row for row in mark.trace.rows if row[2] != "log"])
+        player = as_json(_run(replace(mark, trace=trace))) if events <= MOST_EVENTS else ""
+        said = f"{mark.report.violation} {player}"
+        runs[rule] = {
+            "events": events,
+            "report": mark.report.to_dict(),
+            "player": player,
+            "anonymous": not (_exceptions(trace) or _names(said, student)),
+        }
     code = [source for cell, source in submission.code().items() if cell != "given"]
     return {"code": code, "runs": runs}
+
+
+def _names(text: str, student: str) -> bool:
+    words = {*re.findall(r"[^\W\d_]{2,}", text.casefold())} - _NOT_NAMES
+    return not words.isdisjoint(re.findall(r"[^\W\d_]{2,}", student.casefold()))

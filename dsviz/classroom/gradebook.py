@@ -1,171 +1,222 @@
-"""Fills the grades into a roster, and says what could not be filled in."""
+"""Decides which grades of a roster change, and says what could not be filled in."""
 
 from __future__ import annotations
 
-import copy
 import re
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from pathlib import Path
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from dsviz._prose import counted
 from dsviz.classroom._changes import describe_changes
+from dsviz.classroom._import_tables import import_tables
+from dsviz.classroom._imports import Given, Imports, key_of
 from dsviz.classroom._matching import group_advice, match
-from dsviz.classroom._moodle_files import OVERRIDES, write_new_grades
+from dsviz.classroom._moodle_files import OVERRIDES
 from dsviz.classroom._moodle_upload import MoodleUpload
-from dsviz.classroom._points import as_number
-from dsviz.classroom._targets import owners_of, target_columns
-from dsviz.classroom.columns import (
-    maximum_of,
-)
-from dsviz.classroom.platforms import BLACKBOARD, BRIGHTSPACE, CANVAS, MOODLE, Submitter
+from dsviz.classroom._points import NO_GRADE, as_number
+from dsviz.classroom._targets import maxima_of, owners_of, target_columns
+from dsviz.classroom.platforms import CANVAS, MOODLE, Submitter
 from dsviz.classroom.roster import Roster
-from dsviz.classroom.spreadsheet import write_sheet
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
 
-#: Each submitter's best points in each lab, or None without a grade. An unknown lab is "".
-Grades = Mapping[Submitter, Mapping[str, int | None]]
+
+class Grade(NamedTuple):
+    """A submitter's best points in a lab, or None. `earlier` are those of the last run."""
+
+    points: int | None
+    needs_review: bool = False
+    earlier: int | None = None
 
 
-class Filled(NamedTuple):
-    """What to tell the instructor, and whether every submission has reached the gradebook."""
-
-    lines: list[str]
-    complete: bool
+#: By submitter and lab. An unknown lab is "".
+Grades = Mapping[Submitter, Mapping[str, Grade]]
 
 
-def fill(
-    roster: Roster,
-    grades: Grades,
-    path: Path,
-    columns: Sequence[str] = (),
-    groups: Roster | None = None,
-) -> Filled:
-    """Write the roster to `path` with the grades filled in. Other cells keep their values.
+@dataclass(frozen=True)
+class Choices:
+    """The options ``--column``, ``--max-points``, ``--groups`` and ``--overwrite``."""
 
-    `groups` lists the members of each group. Raises DsvizError when it is unclear which column a
-    lab belongs in.
+    columns: Sequence[str] = ()
+    maxima: Sequence[str] = ()
+    groups: Roster | None = None
+    overwrite: bool = False
+
+
+@dataclass
+class Filled:
+    """What to tell the instructor, and whether every submission has found its row."""
+
+    lines: list[str] = field(default_factory=list)
+    complete: bool = True
+    files: list[str] = field(default_factory=list)  # to import
+    #: The instructor's own points for grades that needed a review, by label and lab.
+    reviewed: dict[tuple[str, str], float] = field(default_factory=dict)
+
+
+class Gradebook:
+    """A roster with a column for each lab.
+
+    Raises DsvizError if a column or its maximum is in doubt, or the roster fits no submission.
     """
-    matches = match(roster, list(grades), groups)
-    owners = owners_of(matches, grades)
-    first_new = len(roster.head) - (roster.platform == BRIGHTSPACE)
-    targets = target_columns(roster, matches, owners, columns)
-    lines, unmatched = [roster.note] if roster.note else [], list(matches.unmatched)
-    upload = MoodleUpload(roster)
-    changed: dict[str, list[int]] = {}
-    for lab, column in targets.items():
-        points: dict[int, int | None] = {}
-        for place, found in owners[lab].items():
-            labels = " and ".join(submitter.label for submitter in found)
-            if len(found) > 1:
-                unmatched.append(f"{labels}: each matches {roster.name(place)} for {lab}")
-            elif reason := _why_locked(roster, column, place, upload):
-                unmatched.append(f"{labels}: {reason}")
+
+    def __init__(
+        self,
+        roster: Roster,
+        labs: Mapping[Submitter, Collection[str]],
+        choices: Choices,
+        imports: Imports,
+    ) -> None:
+        self._roster, self._choices, self._imports = roster, choices, imports
+        self._submitters = list(labs)
+        self._matches = match(roster, self._submitters, choices.groups)
+        if len(self._matches.rows) <= self._matches.other_names:
+            advice = group_advice(self._submitters) if choices.groups is None else ""
+            raise DsvizError(
+                f"{roster.path} does not fit these submissions ({self._matches.unmatched[0]}). "
+                f"{advice}{' ' * bool(advice)}To grade without a gradebook, leave out --roster"
+            )
+        self._owners = owners_of(self._matches, labs)
+        before = {*roster.head}
+        self._columns = target_columns(
+            roster, self._matches, self._owners, choices.columns, imports.given
+        )
+        self._new = {lab for lab, i in self._columns.items() if roster.head[i] not in before}
+        self._maxima = maxima_of(roster, self._columns, choices.maxima)
+        self._upload = MoodleUpload(roster)
+        self._decimal = "," if _has_decimal_commas(roster) else "."
+
+    def fill(self, grades: Grades) -> Filled:
+        """Add the new grades to the imports."""
+        roster, filled = self._roster, Filled()
+        unmatched, new = list(self._matches.unmatched), {}
+        filled.lines += [roster.note] if roster.note else []
+        for lab, column in self._columns.items():
+            owners = {}
+            for place, found in self._owners[lab].items():
+                labels = " and ".join(submitter.label for submitter in found)
+                if len(found) > 1:
+                    unmatched.append(f"{labels}: each matches {roster.name(place)} for {lab}")
+                elif reason := self._why_locked(column, place):
+                    unmatched.append(f"{labels}: {reason}")
+                else:
+                    owners[place] = found[0]
+            new[lab] = self._fill_column(lab, owners, grades, filled)
+            filled.lines += self._upload.advice(new[lab])
+            filled.lines += self._upload.drafts(new[lab])
+            present = {*self._owners[lab], *self._owners.get("", ())}
+            absent = [
+                roster.name(place)
+                for place in roster.students
+                if place not in present
+                and key_of(lab, roster.name(place)) not in self._imports.given
+                and _is_empty(roster.rows[place][column])
+            ]
+            filled.lines += [f"  No matching submission: {'; '.join(absent)}."] if absent else []
+        tables = list(import_tables(roster, self._columns, new, self._maxima))
+        for labs, table in tables:
+            names = ["gradebook.csv"] * (len(tables) == 1) + [f"gradebook-{labs[0]}.csv"]
+            filled.files.append(self._imports.add_table(table, names))
+        filled.lines += [OVERRIDES] if tables and roster.platform == MOODLE else []
+        filled.lines += self._about(unmatched)
+        filled.complete = not (unmatched or self._upload.misses_some)
+        return filled
+
+    def _about(self, unmatched: list[str]) -> list[str]:
+        lines = ["These submissions are not in the gradebook:"] if unmatched else []
+        lines += [f"  {one}" for one in unmatched]
+        if self._matches.other_names and self._choices.groups is None:
+            lines.append(group_advice(self._submitters))
+        if any(place in self._upload.locked for own in self._owners.values() for place in own):
+            lines.append(
+                "In Moodle's gradebook, clear 'Overridden' or 'Locked' for those grades. "
+                "Then download the worksheet, and grade again."
+            )
+        return lines
+
+    def _why_locked(self, column: int, place: int) -> str:
+        """Say why the platform would ignore a grade in this cell, or return ""."""
+        roster = self._roster
+        if roster.platform == CANVAS and roster.rows[place][column].strip() == "N/A":
+            return f"Canvas takes no grade for {roster.name(place)} in this assignment (N/A)"
+        if place in self._upload.locked:
+            return f"the grade of {roster.name(place)} is locked or overridden in Moodle"
+        return ""
+
+    def _scaled(self, lab: str, points: int) -> str:
+        grade = round(points * self._maxima[lab] / all_labs()[lab].points, 2)
+        return f"{grade:g}".replace(".", self._decimal)
+
+    def _fill_column(
+        self, lab: str, owners: Mapping[int, Submitter], grades: Grades, filled: Filled
+    ) -> dict[int, str]:
+        """Return the new grades of a lab by row, and add what there is to say to `filled`."""
+        roster, column, imports = self._roster, self._columns[lab], self._imports
+        heading, most = roster.head[column], all_labs()[lab].points
+        new, excused, kept = {}, [], []
+        waiting: dict[str, int] = defaultdict(int)
+        changes: dict[tuple[str, str], list[str]] = defaultdict(list)
+        for place, submitter in owners.items():
+            points, needs_review, earlier = grades[submitter][lab]
+            if points is None:
+                continue
+            name, cell = roster.name(place), roster.rows[place][column].strip()
+            key, grade = key_of(lab, name), self._scaled(lab, points)
+            given = imports.given.get(key)
+            if given is None or given.heading != heading:
+                given = Given(heading, "" if earlier is None else self._scaled(lab, earlier), "")
+            elif _same(cell, given.grade):  # it has been imported
+                given = imports.given[key] = given._replace(before=cell)
+            is_by_hand = not (_is_empty(cell) or _same(cell, given.grade) or cell == given.before)
+            if is_by_hand or cell.upper() == "EX":
+                imports.correct(key, heading, cell)
+            if cell.upper() == "EX":
+                excused.append(name)
+            elif needs_review:
+                if is_by_hand:
+                    by_hand = (as_number(cell, thousands=False) or 0) * most / self._maxima[lab]
+                    filled.reviewed[submitter.label, lab] = round(by_hand, 2)
+            elif _same(cell, grade):
+                changes[cell, grade].append(name)
+                imports.correct(key, heading, grade)
+                imports.given[key] = Given(heading, grade, cell)
+            elif is_by_hand and not self._choices.overwrite:
+                kept.append(f"{name} keeps {cell} instead of {grade}")
+            elif not is_by_hand and given.grade == grade and (file := imports.file_with(key)):
+                waiting[file] += 1
             else:
-                points[place] = grades[found[0]][lab]
-        before = {place: _grade(roster, column, place) for place in points}
-        lines += _fill_column(roster, column, lab, points, new=column >= first_new)
-        changed[lab] = [p for p in points if _grade(roster, column, p) != before[p]]
-        lines += upload.advice(changed[lab])
-        lines += upload.drafts(p for p in points if points[p] is not None)
-        present = {*owners[lab], *owners.get("", ())}
-        if absent := [place for place in roster.students if place not in present]:
-            lines.append(f"  No matching submission: {'; '.join(map(roster.name, absent))}.")
-    paths = [path]
-    if roster.platform == MOODLE:
-        paths = write_new_grades(roster, path, targets, changed)
-        lines.append(OVERRIDES)
-    else:
-        _write(roster, path, list(targets.values()))
-    if unmatched:
-        lines += ["These submissions are not in the gradebook:", *(f"  {u}" for u in unmatched)]
-    if matches.other_names and groups is None:
-        lines.append(group_advice(list(grades)))
-    if any(place in upload.locked for own in owners.values() for place in own):
-        lines.append(
-            "In Moodle's gradebook, clear 'Overridden' or 'Locked' for those grades. "
-            "Then download the worksheet, and grade again."
-        )
-    lines[:0] = [f"Gradebook to import: {one}" for one in paths]
-    return Filled(lines, not (unmatched or upload.misses_some))
+                new[place] = grade
+                changes[cell, grade].append(name)
+                imports.correct(key, heading, grade)
+                imports.given[key] = Given(heading, grade, cell)
+        said = f"{lab}: {counted(len(new), 'new grade')}, in the "
+        said += f"{'new ' * (lab in self._new)}column {heading!r}"
+        said += f", scaled to {self._maxima[lab]:g} points" * (self._maxima[lab] != most)
+        filled.lines += [f"{said}.", *describe_changes(changes)]
+        filled.lines += [
+            f"  Not in this roster yet: {counted(count, 'grade')} of an earlier run, in {file}."
+            for file, count in waiting.items()
+        ]
+        if kept:
+            filled.lines.append(
+                f"  Set by hand, and replaced only with --overwrite: {'; '.join(kept)}."
+            )
+        filled.lines += [f"  Left as excused: {'; '.join(excused)}."] if excused else []
+        return new
 
 
-def _check(roster: Roster, grades: Grades, columns: Sequence[str], groups: Roster | None) -> None:
-    """Raise what `fill` would raise, or an error if the roster is not for these submissions."""
-    matches = match(roster, list(grades), groups)
-    if len(matches.rows) <= matches.other_names:
-        advice = group_advice(list(grades)) if groups is None else ""
-        raise DsvizError(
-            f"{roster.path} does not fit these submissions ({matches.unmatched[0]}). "
-            f"{advice}{' ' * bool(advice)}To grade without a gradebook, leave out --roster"
-        )
-    target_columns(copy.deepcopy(roster), matches, owners_of(matches, grades), columns)
+def _is_empty(cell: str) -> bool:
+    return cell.strip().lower() in NO_GRADE
 
 
-def _grade(roster: Roster, column: int, place: int) -> float | None:
-    return as_number(roster.rows[place][column], thousands=False)
-
-
-def _why_locked(roster: Roster, column: int, place: int, upload: MoodleUpload) -> str:
-    """Say why the platform would ignore a grade in this cell, or return ""."""
-    if roster.platform == CANVAS and roster.rows[place][column].strip() == "N/A":
-        return f"Canvas takes no grade for {roster.name(place)} in this assignment (N/A)"
-    if place in upload.locked:
-        return f"the grade of {roster.name(place)} is locked or overridden in Moodle"
-    return ""
-
-
-def _fill_column(
-    roster: Roster, column: int, lab: str, points: Mapping[int, int | None], new: bool
-) -> list[str]:
-    most = all_labs()[lab].points
-    separator = "," if _has_decimal_commas(roster) else "."
-    scales: set[float | None] = set()
-    excused = []
-    changes: dict[tuple[str, str], list[str]] = defaultdict(list)
-    for place, got in points.items():
-        old = roster.rows[place][column].strip()
-        if got is None:
-            continue
-        if old.upper() == "EX":
-            excused.append(roster.name(place))
-            continue
-        maximum = maximum_of(roster, column, place)
-        grade = f"{round(got * (maximum or most) / most, 2):g}".replace(".", separator)
-        roster.rows[place][column] = grade
-        scales.add(maximum)
-        changes[old, grade].append(roster.name(place))
-    said = f"{lab}: {sum(map(len, changes.values()))} of {len(roster.students)} grades filled in, "
-    said += f"in the {'new ' * new}column {roster.head[column]!r}"
-    said += "".join(f", scaled to {one:g} points" for one in sorted(filter(None, scales - {most})))
-    lines = [f"{said}."]
-    if new and roster.platform:
-        lines[0] += " To use an existing column, add --column."
-    elif None in scales and not new:
-        lines[0] += f" The roster gives no maximum for it, so the grades are out of {most}."
-    lines += describe_changes(changes)
-    return lines + ([f"  Left as excused: {'; '.join(excused)}."] if excused else [])
+def _same(cell: str, grade: str) -> bool:
+    number = as_number(grade, thousands=False)
+    return number is not None and number == as_number(cell, thousands=False)
 
 
 def _has_decimal_commas(roster: Roster) -> bool:
     return bool(roster.platform) and any(
         re.fullmatch(r"\d+,\d\d?", cell) for row in roster.rows for cell in row
     )
-
-
-def _write(roster: Roster, path: Path, filled: Sequence[int]) -> None:
-    """Write the roster in the form that its platform imports."""
-    accepted = {"": roster.separator, CANVAS: ",;"}.get(roster.platform, ",")
-    separator = roster.separator if roster.separator in accepted else ","
-    rows = [roster.head, *roster.rows]
-    if roster.platform == BRIGHTSPACE:  # it asks for no names, email addresses or derived grades
-        # Its ids and its end-of-line indicator begin with "#", whatever their headings are.
-        marked = [i for i, cell in enumerate(rows[1]) if cell.startswith("#")]
-        ids = [i for name in ("OrgDefinedId", "Username") if (i := roster.column(name)) is not None]
-        kept = sorted({*marked, *ids, *filled, len(roster.head) - 1})
-        if kept[0] not in filled:  # without an id, the names are all that tells the rows apart
-            rows = [[row[i] for i in kept] for row in rows]
-    # Canvas compares this first heading exactly, so nothing may come before it.
-    bom = not (roster.platform == CANVAS and roster.head[0] == "LastName")
-    write_sheet(path, rows, separator, quote_all=roster.platform == BLACKBOARD, bom=bom)

@@ -1,31 +1,42 @@
-"""Writes a result in the format of Gradescope's ``results.json``."""
+"""Makes a result in the format of Gradescope's ``results.json``."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
 from dsviz.grading._feedback.report import Report
+from dsviz.grading.lab import all_labs
+
+_LATER = {"visibility": "after_due_date"}
 
 
-def write_results(row: Mapping[str, Any], path: Path, warning: str = "") -> None:
-    """Write one notebook's row. Gradescope requires a score, so "not graded" becomes 0."""
-    if row["status"] == "marked":
-        lines = [f"{row['lab']}: {row['points']} of {row['max']} points.", *row["notes"]]
+def results_json(row: Mapping[str, Any], warning: str = "") -> bytes:
+    """Return one notebook's result. Gradescope requires a score, so "not graded" becomes 0.
+
+    Students see `output` after every upload, so it says nothing that the hidden checks decide.
+    """
+    checks = all_labs()[row["lab"]].checks if row["status"] == "marked" else ()
+    hidden = {check.name for check in checks if not check.visible}
+    tests = [_test(one) | (_LATER if one["name"] in hidden else {}) for one in row["checks"]]
+    if row["status"] != "marked":
+        lines = [f"Not graded: {row['reason']}. The score of 0 is not a grade."]
     else:
-        lines = [f"Not graded: {row['reason']}."]
+        lines = ["The score and the hidden checks are shown after the due date."] * bool(hidden)
+        summary = [f"{row['lab']}: {row['points']} of {row['max']} points.", *row["notes"]]
+        tests.insert(0, {"name": "Summary", "output": "\n".join(summary), **_LATER})
+    if row.get("needs_review"):
+        lines.insert(0, "This score is not final: an instructor has to review it by hand.")
     results = {
         "score": row["points"] or 0,
         "output": "\n".join([*lines, warning]).strip(),
         "output_format": "text",  # a student's strings are never rendered as HTML
         "test_output_format": "text",
         "test_name_format": "text",
-        "tests": [_test(check) for check in row["checks"]],
+        "tests": tests,
     }
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(json.dumps(results, indent=1) + "\n", encoding="utf-8")
+    return json.dumps(results, indent=1).encode() + b"\n"
 
 
 def _test(check: Mapping[str, Any]) -> dict[str, Any]:

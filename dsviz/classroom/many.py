@@ -8,16 +8,15 @@ grades only what is new, has changed or needs a review. Links are not followed.
 
 from __future__ import annotations
 
-import csv
 import hashlib
 import hmac
 import json
 import os
-import shutil
 import signal
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import BrokenExecutor, Executor, ProcessPoolExecutor, as_completed
 from contextlib import contextmanager
+from dataclasses import dataclass, field
 from multiprocessing import get_context, parent_process
 from multiprocessing.sharedctypes import Synchronized
 from pathlib import Path
@@ -27,7 +26,6 @@ from typing import Any
 from dsviz._files import write_atomically
 from dsviz.classroom.feedback import page
 from dsviz.classroom.packed import CannotUnpack
-from dsviz.classroom.spreadsheet import as_text
 from dsviz.classroom.students import NoNotebook, handed_in, notebook_at, plain_name
 from dsviz.classroom.work import Task, graded, not_graded
 from dsviz.errors import DsvizError
@@ -35,11 +33,22 @@ from dsviz.grading._fingerprint import fingerprint
 from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading.lab import Mark, Result, all_labs
 from dsviz.grading.sandbox import cpu
+from dsviz.grading.sandbox.isolation import require_full_sandbox
 from dsviz.grading.submission import parsed
 from dsviz.grading.variant import variant
 
 Row = dict[str, Any]
 Told = Callable[[Row], None]  # is told each row as soon as it is there
+
+
+@dataclass(frozen=True)
+class Settings:
+    """How to grade. `reviewed` has the rows whose review is closed, by their keys."""
+
+    secret: str | None = None
+    thorough: bool = False
+    sandboxed: bool = False  # no code runs unless the sandbox is complete
+    reviewed: Mapping[str, Row] = field(default_factory=dict)
 
 
 def notebooks(folder: Path) -> Iterator[tuple[str, Path]]:
@@ -50,11 +59,9 @@ def notebooks(folder: Path) -> Iterator[tuple[str, Path]]:
     yield from handed_in(folder)
 
 
-def task_of(
-    student: str, path: Path, root: Path, secret: str | None, thorough: bool = False
-) -> tuple[Task | Row, str]:
+def task_of(student: str, path: Path, root: Path, settings: Settings) -> tuple[Task | Row, str]:
     """Return what to grade, or a row for a file that cannot be, and the key of its result."""
-    file = str(path.relative_to(root))
+    file, secret, thorough = str(path.relative_to(root)), settings.secret, settings.thorough
     content, named = b"", plain_name(path)
     try:
         content = notebook_at(path)
@@ -69,7 +76,17 @@ def task_of(
         return _refused(student, file, lab, said), _key(content, student, said)
     seeds = variant(submission.lab, secret, student).hidden_seeds if secret else None
     slug, written = submission.lab.slug, submission.written
-    task = Task(student, file, slug, submission.cells, submission.notes, seeds, written, thorough)
+    task = Task(
+        student,
+        file,
+        slug,
+        submission.cells,
+        submission.notes,
+        seeds,
+        written,
+        thorough,
+        settings.sandboxed,
+    )
     kind = "thorough" if thorough else "with evidence"
     return task, _key(content, slug, student, fingerprint(), secret or "", kind)
 
@@ -93,7 +110,9 @@ def _lab_by_name(path: Path) -> str:
 
 def _key(content: bytes, *words: str) -> str:
     """Return a name for a result that tells nothing of the secret among `words`."""
-    return hmac.new("\0".join(words).encode(), content, hashlib.sha256).hexdigest()[:32]
+    return hmac.new(
+        "\0".join(words).encode(errors="backslashreplace"), content, hashlib.sha256
+    ).hexdigest()[:32]
 
 
 def grade_folder(
@@ -101,51 +120,31 @@ def grade_folder(
     root: Path,
     out: Path,
     executor: Executor,
-    secret: str | None = None,
+    settings: Settings | None = None,
     told: Told = lambda row: None,
-    thorough: bool = False,
 ) -> list[Row]:
     """Grade what was `found` below `root`; return the rows in order, and store all of it in `out`.
 
     `out` gets ``results/`` (one JSON a notebook, by which a second run goes on) and ``feedback/``
     (one page a notebook).
     """
+    settings = settings or Settings()
     rows: dict[int, Row] = {}
     waiting: dict[int, tuple[Task, str]] = {}
     for place, (student, path) in enumerate(found):
-        task, key = task_of(student, path, root, secret, thorough)
-        done = stored(out, str(path.relative_to(root)), key)
-        if done is None and not thorough:  # a thorough result includes the normal one
-            longer = task_of(student, path, root, secret, True)
-            done = _saved(out, str(path.relative_to(root)), longer[1])
-            if done and done.get("needs_review"):  # a normal grade could miss what this one found
-                (task, key), done = longer, None
-        if done is None and isinstance(task, Task):
-            waiting[place] = (task, key)
-            continue
-        rows[place] = store(out, key, task) if done is None else done
+        task, key = task_of(student, path, root, settings)
+        done = None
+        if isinstance(task, Task):
+            done = settings.reviewed.get(key) or stored(out, task, key)
+            if done is None:
+                waiting[place] = (task, key)
+                continue
+        rows[place] = store(out, key, task) if done is None else done | {"file": task.file}
         told(rows[place])
     for place, row in _run(waiting, executor):
         rows[place] = store(out, waiting[place][1], row)
         told(rows[place])
-    _remove_replaced(out, list(rows.values()))
     return [rows[place] for place in sorted(rows)]
-
-
-def _remove_replaced(out: Path, rows: Sequence[Row]) -> None:
-    """Remove the stored results of notebooks whose students have handed in others since."""
-    files, graded = {row["file"] for row in rows}, {(row["student"], row["lab"]) for row in rows}
-    for path in (out / "results").glob("*.json"):
-        try:
-            old = json.loads(path.read_text("utf-8"))
-            name = results_name(old["file"])
-            is_replaced = (old["student"], old["lab"]) in graded and old["file"] not in files
-        except (OSError, ValueError, LookupError, TypeError):
-            continue
-        if is_replaced and name == path.stem:
-            parts = (f"feedback/{name}.html", f"gradescope/{name}/results.json")
-            for part in (*(out / one for one in parts), evidence_path(out, old), path):
-                part.unlink(missing_ok=True)
 
 
 def _run(waiting: dict[int, tuple[Task, str]], executor: Executor) -> Iterator[tuple[int, Row]]:
@@ -179,36 +178,43 @@ def _alone(task: Task) -> Row:
         return about | not_graded("the grader crashed on this notebook; grade it by hand")
 
 
-def results_name(file: str) -> str:
-    """Return a flat name for what belongs to a notebook, unique and readable."""
-    plain = "".join(c if c.isalnum() or c in "-_." else "_" for c in file.removesuffix(".ipynb"))
-    return f"{plain[:80]}-{hashlib.sha256(file.encode()).hexdigest()[:8]}"
+def results_name(student: str, lab: str = "", key: str = "") -> str:
+    """Return a flat name for what belongs to a result, unique and readable."""
+    plain = "".join(c if c.isalnum() or c in "-_" else "_" for c in student)
+    plain = plain.encode()[:120].decode(errors="ignore")  # a file's name has at most 255 bytes
+    return "-".join(filter(None, (plain, lab, (key or _key(b"", student))[:12])))
 
 
-def stored(out: Path, file: str, key: str) -> Row | None:
+def files_of(row: Row) -> list[str]:
+    """Return what an output folder may have of a result."""
+    name = row["name"]
+    return [
+        f"results/{name}.json", f"feedback/{name}.html", f"evidence/{name}.json",
+        f"gradescope/{name}/results.json", f"questions/sheets/{name}.html",
+        f"questions/keys/{name}.html", f"questions/keys/{name}.json",
+    ]  # fmt: skip
+
+
+def stored(out: Path, task: Task, key: str) -> Row | None:
     """Return the row that an earlier run stored for the same content, or None.
 
-    One from before bubblewrap was there is made again, and so is one that needs a review,
-    because a faster machine may complete its search.
+    One from an incomplete sandbox is made again, and so is one that needs a review, because a
+    faster machine may complete its search.
     """
-    row = _saved(out, file, key)
-    return None if row is None or row.get("needs_review") else row
-
-
-def _saved(out: Path, file: str, key: str) -> Row | None:
+    name = results_name(task.student, task.lab, key)
     try:
-        row = json.loads((out / "results" / f"{results_name(file)}.json").read_text("utf-8"))
+        row = json.loads((out / "results" / f"{name}.json").read_text("utf-8"))
     except (OSError, ValueError):
         return None
-    same = row.get("key") == key and row.get("status") == "marked"
-    fit = row.get("isolation") in ("", "bubblewrap") or not shutil.which("bwrap")
+    same = row.get("key") == key and row.get("status") == "marked" and not row.get("needs_review")
+    fit = row.get("isolation") in ("", "bubblewrap") or not task.sandboxed
     return row if same and fit and (out / row["feedback"]).exists() else None
 
 
 def store(out: Path, key: str, row: Row) -> Row:
     """Store a row and its page of feedback; return the row with where that is."""
-    name = results_name(row["file"])
-    row = {**row, "key": key, "feedback": ""}
+    name = results_name(row["student"], row["lab"], key)
+    row = {**row, "key": key, "name": name, "feedback": ""}
     html = row.pop("html", None)
     if html is not None:
         row["feedback"] = f"feedback/{name}.html"
@@ -223,43 +229,7 @@ def store(out: Path, key: str, row: Row) -> Row:
 
 def evidence_path(out: Path, row: Row) -> Path:
     """Return where the class report finds a notebook's code and failing runs."""
-    return out / "evidence" / f"{results_name(row['file'])}.json"
-
-
-def write_csv(rows: Iterable[Row], path: Path) -> None:
-    """Write what happened to each notebook: one line each."""
-    names = ("student", "lab", "points", "max", "status", "reason", "file", "feedback", "late")
-    lines = ([*map(row.get, names), "review" if row.get("needs_review") else ""] for row in rows)
-    _write_lines(path, (*names, "needs_review"), lines)
-
-
-def write_grades(rows: Iterable[Row], path: Path) -> None:
-    """Write the points: one line a student, one column a lab.
-
-    No mark leaves the place empty. Of several notebooks for one lab the best one counts.
-    """
-    found: dict[str, dict[str, int]] = {}
-    for row in rows:
-        own = found.setdefault(row["student"], {})
-        if row["status"] == "marked":
-            own[row["lab"]] = max(row["points"], own.get(row["lab"], 0))
-    labs = sorted({lab for own in found.values() for lab in own})
-    lines = ([student, *(own.get(lab) for lab in labs)] for student, own in found.items())
-    _write_lines(path, ["student", *labs], lines)
-
-
-def _write_lines(path: Path, head: Sequence[str], lines: Iterable[Sequence[Any]]) -> None:
-    with open(path, "w", encoding="utf-8", newline="", errors="backslashreplace") as file:
-        writer = csv.writer(file)
-        writer.writerow(head)
-        writer.writerows([_cell(value) for value in line] for line in lines)
-
-
-def _cell(value: Any) -> Any:
-    """Return a value that a spreadsheet takes for text, whatever a student calls a file."""
-    if isinstance(value, str):
-        return as_text(value)
-    return "" if value is None else value
+    return out / "evidence" / f"{row['name']}.json"
 
 
 @contextmanager
@@ -297,9 +267,12 @@ def _as_worker(last_number: Synchronized[int]) -> None:
 
 
 @contextmanager
-def executor_of(where: str, jobs: int) -> Iterator[Executor]:
-    """The executor named ``local`` or ``dask://host:port``. Raises DsvizError for another one."""
+def executor_of(where: str, jobs: int, sandboxed: bool = False) -> Iterator[Executor]:
+    """The executor named ``local`` or ``dask://host:port``. Raises DsvizError for another one,
+    and with `sandboxed`, if a worker lacks the full sandbox."""
     if where == "local":
+        if sandboxed:
+            require_full_sandbox()
         with local(jobs) as pool:
             yield pool
         return
@@ -315,6 +288,10 @@ def executor_of(where: str, jobs: int) -> Iterator[Executor]:
     except OSError as error:
         raise DsvizError(f"could not reach a Dask scheduler at {address} ({error})") from None
     with client:
+        checked = client.run(require_full_sandbox, on_error="return") if sandboxed else {}
+        for worker, error in checked.items():
+            if error is not None:
+                raise DsvizError(f"on the worker {worker}: {error}")
         # Sorted by address, the workers of one machine get consecutive numbers, and so different
         # processors. A worker that fails here is reported when it gets a notebook.
         for number, worker in enumerate(sorted(client.nthreads())):

@@ -1,123 +1,196 @@
-"""Writes everything that an instructor gets after a class has been graded."""
+"""Makes everything that an instructor gets after a class has been graded."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
 from dsviz.classroom import _moodle_files
-from dsviz.classroom._written import recorded
-from dsviz.classroom.gradebook import Filled, Grades, _check, fill
-from dsviz.classroom.gradescope import write_results
+from dsviz.classroom._copies import REVIEW_NOTE
+from dsviz.classroom._record import Graded, Record
+from dsviz.classroom.gradebook import Grade, Gradebook, Grades
+from dsviz.classroom.gradescope import results_json
 from dsviz.classroom.layout import Entry, overview_names
-from dsviz.classroom.many import Row, results_name, write_csv, write_grades
-from dsviz.classroom.platforms import GRADESCOPE, MOODLE, Submitter
-from dsviz.classroom.report import write_report
+from dsviz.classroom.many import Row
+from dsviz.classroom.platforms import ANONYMOUS, GRADESCOPE, MOODLE, Submitter
+from dsviz.classroom.report import class_pages
 from dsviz.classroom.roster import Roster
-from dsviz.classroom.uploads import _GROUP_NAME, write_uploads
+from dsviz.classroom.spreadsheet import sheet_bytes
 from dsviz.errors import DsvizError
 from dsviz.grading.submission import NO_LAB
 
-GRADEBOOK = "gradebook.csv"
 _NO_ZIP = "There is no zip of feedback for Moodle, because {}. Attach the pages in {} by hand."
+_MARKS = ("student", "lab", "points", "max", "status", "reason", "file", "feedback", "late")
 
 
 def annotated(entries: Sequence[Entry], rows: Sequence[Row]) -> list[Row]:
-    """Return the rows with late work flagged, and stray notebooks beside a graded one ignored."""
+    """Return the rows with late work and copies flagged, and stray notebooks ignored."""
     graded = {row["student"] for row in rows if row["status"] == "marked"}
     result = []
     for entry, stored in zip(entries, rows, strict=True):
-        row = {key: value for key, value in stored.items() if key != "key"}
+        row = dict(stored)
         if entry.submitter.late:
             row["late"] = "late"
+        if entry.is_reference and row["status"] == "marked" and "reviewed" not in row:
+            row |= {"needs_review": True, "notes": [REVIEW_NOTE, *row["notes"]]}
         if row["status"] != "marked" and row["student"] in graded and NO_LAB in row["reason"]:
             row |= {"status": "ignored", "reason": f"ignored {entry.path.name}, which {NO_LAB}"}
         result.append(row)
     return result
 
 
-def write_outputs(
-    entries: Sequence[Entry],
-    rows: Sequence[Row],
-    out: Path,
-    roster: Roster | None = None,
-    columns: Sequence[str] = (),
-    groups: Roster | None = None,
-) -> Filled:
-    """Write the tables, the report and the files for platforms, and return what to say of them."""
-    out.mkdir(parents=True, exist_ok=True)
-    with recorded(out, {entry.lab for entry in entries}) as others:
-        written = _write_all(entries, rows, out, roster, columns, groups)
-    return written._replace(lines=[*written.lines, *others])
+def public(row: Row) -> Row:
+    """Return a row without what only the record needs."""
+    return {field: value for field, value in row.items() if field not in ("key", "name")}
 
 
-def _write_all(
-    entries: Sequence[Entry],
-    rows: Sequence[Row],
-    out: Path,
-    roster: Roster | None,
-    columns: Sequence[str],
-    groups: Roster | None,
-) -> Filled:
-    write_csv(rows, out / "marks.csv")
-    text = json.dumps(rows, indent=1, ensure_ascii=False)
-    (out / "marks.json").write_text(text + "\n", encoding="utf-8", errors="backslashreplace")
-    names = overview_names(entries)
-    by_person = [row | {"student": name} for row in rows for name in names[row["student"]]]
-    write_grades(by_person, out / "grades.csv")
-    for entry, row in zip(entries, rows, strict=True):
-        if entry.submitter.platform == GRADESCOPE and row["status"] != "ignored":
-            write_results(row, out / "gradescope" / results_name(row["file"]) / "results.json")
-    lines = [*_remarks(entries, rows, names), f"Class report: {write_report(rows, out)}"]
-    grades = _grades(entries, rows)
-    lines += _moodle_feedback(entries, rows, out, roster, groups)
-    if roster is None:
-        return Filled([*lines, *write_uploads(grades, out)], True)
-    filled = fill(roster, grades, out / GRADEBOOK, columns, groups)
-    return filled._replace(lines=[*lines, *filled.lines])
+def best_grades(rows: Iterable[Row]) -> dict[tuple[str, str], Grade]:
+    """Return each student's grade in each lab. The best notebook counts."""
+    attempts = defaultdict(list)
+    for row in rows:
+        attempts[row["student"], row["lab"]].append(row)
+    grades = {}
+    for pair, own in attempts.items():
+        marked = [row for row in own if row["status"] == "marked"]
+        # A review could raise any attempt, unless another one already has every point.
+        sure = [row for row in marked if not row.get("needs_review")]
+        is_open = len(sure) < len(marked) and all(row["points"] < row["max"] for row in sure)
+        grades[pair] = Grade(max((row["points"] for row in marked), default=None), is_open)
+    return grades
 
 
-def _moodle_feedback(
-    entries: Sequence[Entry],
-    rows: Sequence[Row],
-    out: Path,
-    roster: Roster | None,
-    groups: Roster | None,
+def submitters_of(entries: Iterable[Entry]) -> dict[Submitter, set[str]]:
+    """Return the labs of each submitter, whose attempts may differ in whether they are late."""
+    first: dict[str, Submitter] = {}
+    labs = defaultdict(set)
+    for entry in entries:
+        labs[first.setdefault(entry.submitter.label, entry.submitter)].add(entry.lab)
+    return dict(labs)
+
+
+def fill_gradebook(
+    gradebook: Gradebook, entries: Sequence[Entry], rows: Sequence[Row], record: Record
+) -> tuple[list[str], bool]:
+    """Make the files to import, and close the reviews that the roster has a grade for.
+
+    Returns what to say, and whether every submission has its row. Call it before `Record.add`.
+    """
+    now, before = best_grades(rows), best_grades(one.row for one in record.results)
+    earlier = {pair: grade.points for pair, grade in before.items() if not grade.needs_review}
+    closed = {(row["student"], row["lab"]) for row in rows if "reviewed" in row}
+
+    def grade(pair: tuple[str, str]) -> Grade:
+        found = now.get(pair, Grade(None))
+        # After a review, the roster's grade stands, even if the export is an older one.
+        return Grade(found.points, found.needs_review or pair in closed, earlier.get(pair))
+
+    grades: Grades = {
+        submitter: {lab: grade((submitter.label, lab)) for lab in labs}
+        for submitter, labs in submitters_of(entries).items()
+    }
+    filled = gradebook.fill(grades)
+    for row in rows:
+        points = filled.reviewed.get((row["student"], row["lab"]))
+        if points is not None and (row.pop("needs_review", False) or "reviewed" in row):
+            row["reviewed"] = points
+    files = [f"Gradebook to import: {record.folder / name}" for name in filled.files]
+    return [*filled.lines, *(files or ["There is no new grade to import."])], filled.complete
+
+
+def moodle_feedback(
+    entries: Sequence[Entry], rows: Sequence[Row], record: Record, lists: Collection[Roster | None]
 ) -> list[str]:
-    """Only a worksheet tells a student's number from a group's."""
-    worksheet = next((one for one in (roster, groups) if one and one._worksheet), None)
-    if worksheet:
-        try:
-            participants = _moodle_files.participants_in(worksheet, entries, groups)
-        except DsvizError as error:
-            return [_NO_ZIP.format(error, out / "feedback")]
-        return list(_moodle_files.write_feedback(entries, rows, participants, out))
-    participants = _moodle_files.participants_of(entries)
-    if participants and (
-        groups or any(_GROUP_NAME.search(n) for [(n, _)] in participants.values())
-    ):
+    """Make the zips of feedback. Only a worksheet tells a student's number from a group's."""
+    worksheet = next((one for one in lists if one and one._worksheet), None)
+    if worksheet is None:
         why = "without the assignment's worksheet, a group's number could be a student's"
-        return [_NO_ZIP.format(why, out / "feedback")]
-    lines = list(_moodle_files.write_feedback(entries, rows, participants, out))
-    warning = "  For a group assignment, do not upload that: grade with its worksheet as --roster."
-    return lines and [*lines, warning]
+        from_moodle = any(entry.submitter.platform == MOODLE for entry in entries)
+        return [_NO_ZIP.format(why, record.folder / "feedback")] if from_moodle else []
+    try:
+        participants = _moodle_files.participants_in(worksheet, entries, [*lists][-1])
+    except DsvizError as error:
+        return [_NO_ZIP.format(error, record.folder / "feedback")]
+    grades = best_grades(rows)
+    final = [
+        (entry.submitter, row)
+        for entry, row in zip(entries, rows, strict=True)
+        if row["status"] == "marked"
+        and not grades[row["student"], row["lab"]].needs_review
+        and "reviewed" not in row  # its page has the grader's points, not the instructor's
+    ]
+    return [
+        "For Moodle's 'Upload multiple feedback files in a zip': "
+        f"{record.folder / record.imports.add_zip(content, names, lab)}"
+        for lab, names, content in _moodle_files.feedback_zips(final, participants, record.folder)
+    ]
 
 
-def _check_roster(
-    entries: Sequence[Entry],
-    roster: Roster,
-    columns: Sequence[str],
-    groups: Roster | None,
-) -> None:
-    """Raise DsvizError, before anything is graded, if the roster could not be filled in."""
-    rows = [{"student": one.submitter.label, "lab": one.lab, "points": None} for one in entries]
-    _check(roster, _grades(entries, rows), columns, groups)
+def without_roster(entries: Sequence[Entry]) -> list[str]:
+    """Say how to get a file to import, if the submissions came from a platform."""
+    platforms = {entry.submitter.platform for entry in entries} - {"", GRADESCOPE}
+    if ANONYMOUS in platforms:
+        return [
+            "Canvas imports no grades for an anonymous assignment that has not been posted. "
+            "See docs/gradebooks.md for what to do."
+        ]
+    return [
+        f"For a file to import, add --roster with {platform}'s gradebook, which knows the "
+        "assignment's points. Nothing is graded again."
+        for platform in sorted(platforms)
+    ]
 
 
-def _remarks(
-    entries: Sequence[Entry], rows: Sequence[Row], names: dict[str, list[str]]
-) -> list[str]:
+def tables_of(results: Sequence[Graded], folder: Path) -> dict[str, bytes]:
+    """Return the tables and pages of the whole term, by their names."""
+    rows = [one.row for one in results]
+    marks = [
+        [*(row.get(name) for name in _MARKS), "review" * bool(row.get("needs_review"))]
+        for row in rows
+    ]
+    details = json.dumps([public(row) for row in rows], indent=1, ensure_ascii=False) + "\n"
+    return {
+        "marks.csv": _csv([[*_MARKS, "needs_review"], *marks]),
+        "marks.json": details.encode(errors="backslashreplace"),
+        "grades.csv": _csv(_overview(results)),
+        **class_pages(rows, folder),
+    }
+
+
+def gradescope_results(results: Sequence[Graded]) -> dict[str, bytes]:
+    """Return a ``results.json`` for each submission of a Gradescope export."""
+    return {
+        f"gradescope/{one.row['name']}/results.json": results_json(one.row)
+        for one in results
+        if one.submitter.platform == GRADESCOPE and one.row["status"] != "ignored"
+    }
+
+
+def _overview(results: Sequence[Graded]) -> list[list[object]]:
+    """Return a line for each student and a column for each lab. An open review has no points."""
+    names = overview_names([(one.submitter, one.row["lab"]) for one in results])
+    rows = [one.row | {"student": name} for one in results for name in names[one.row["student"]]]
+    grades = best_grades(rows)
+    points: dict[tuple[str, str], object] = {
+        pair: grade.points for pair, grade in grades.items() if not grade.needs_review
+    }
+    points |= {(r["student"], r["lab"]): f"{r['reviewed']:g}" for r in rows if "reviewed" in r}
+    labs = sorted({lab for (_, lab), grade in grades.items() if grade.points is not None})
+    students = dict.fromkeys(row["student"] for row in rows)
+    return [
+        ["student", *labs],
+        *([student, *(points.get((student, lab)) for lab in labs)] for student in students),
+    ]
+
+
+def _csv(rows: Iterable[Sequence[object]]) -> bytes:
+    cells = (["" if cell is None else str(cell) for cell in row] for row in rows)
+    return sheet_bytes(cells, bom=False)
+
+
+def remarks(entries: Sequence[Entry], rows: Sequence[Row], term: Sequence[Graded]) -> list[str]:
+    """Return what to say about late work and about students with the same name."""
     submitters = list(dict.fromkeys(entry.submitter for entry in entries))
     # The best attempt counts, and of two equal ones the one that was on time.
     ranked = sorted(rows, key=lambda row: (row["points"] or 0, not row.get("late")))
@@ -125,24 +198,15 @@ def _remarks(
     is_late = {row["student"] for row in counting.values() if row.get("late")}
     late = list(dict.fromkeys(one.label for one in submitters if one.label in is_late))
     apart = [one.label for one in submitters if not one.platform and "/" in one.label]
-    moodle = [names[one.label][0] for one in submitters if one.platform == MOODLE]
+    names = overview_names([(one.submitter, one.row["lab"]) for one in term])
+    labels = {one.submitter.label for one in term if one.submitter.platform == MOODLE}
     lines = []
     if late:
         lines.append(f"Late, with no penalty applied: {', '.join(late)}.")
     if apart:
         lines.append(f"Same name in different sections, kept apart: {', '.join(apart)}.")
-    if len(set(moodle)) < len(moodle):
+    if len({names[label][0] for label in labels}) < len(labels):
         lines.append(
             "grades.csv joins Moodle's assignments by name, so use it only as an overview."
         )
     return lines
-
-
-def _grades(entries: Sequence[Entry], rows: Sequence[Row]) -> Grades:
-    first: dict[str, Submitter] = {}  # attempts by one student differ in whether they are late
-    grades: dict[Submitter, dict[str, int | None]] = {}
-    for entry, row in zip(entries, rows, strict=True):
-        own = grades.setdefault(first.setdefault(row["student"], entry.submitter), {})
-        known = [points for points in (own.get(row["lab"]), row["points"]) if points is not None]
-        own[row["lab"]] = max(known, default=None)
-    return grades

@@ -22,16 +22,20 @@ BLACKBOARD, BRIGHTSPACE, GRADESCOPE = "Blackboard", "Brightspace", "Gradescope"
 _METADATA = "submission_metadata.yml"
 _NULL = ("", "~", "null")  # how YAML writes a missing value
 _NOTEBOOK = re.compile(r"\.ipynb(\.(json|txt))?$", re.IGNORECASE)
-_MOODLE = re.compile(r"((.+?)(?:_(\d+))?_assignsubmission_[a-z]+)(_.*)?")
-_CANVAS_FILE = r"_(?:\d+_.+|text\.html|link\.html)"
+_MOODLE = re.compile(
+    r"((.+?)(?:_(\d+))?_assignsubmission_[a-z]+)(_.*)?", re.DOTALL
+)  # a name may contain any character
+_CANVAS_FILE = r"_(?:\d+_(?s:.+)|text\.html|link\.html)"
+# Canvas keeps a name's word characters, which in Ruby include combining marks, and may keep none.
+_CANVAS_NAME = r"[\w\x80-\U0010ffff]*?"
 _ANONYMOUS = re.compile(r"(LATE_)?(anon_[A-Za-z0-9]+)" + _CANVAS_FILE)
-_CANVAS = re.compile(r"(\w+?)(_LATE)?_(\d+)" + _CANVAS_FILE)
+_CANVAS = re.compile(rf"({_CANVAS_NAME})(_LATE)?_(\d+)" + _CANVAS_FILE)
 # A group such as "team_1" puts a short number before the user's id and the file's.
 _CANVAS_GROUP = re.compile(r"([^\W\d]+_\d\d?)(_LATE)?_(\d{3,})_\d{4,}_.+")
 # The word "attempt" is translated on some sites.
-_BLACKBOARD = re.compile(r"((.+_.+)_[^\W\d_]+_\d{4}(?:-\d\d){5})([_.].*)?")
+_BLACKBOARD = re.compile(r"((.+_.+)_[^\W\d_]+_\d{4}(?:-\d\d){5})([_.].*)?", re.DOTALL)
 _RECEIPT = re.compile(r"\W*\w+ ?: *(.+) \((.+)\)")  # its first line: Name: Ada Byron (abyron)
-_BRIGHTSPACE = re.compile(r"(\d+)-\d+ - (.+?) ?- (?=[^-]*\d).+")
+_BRIGHTSPACE = re.compile(r"(\d+)-\d+ - (.+?) ?- (?=[^-]*\d).+", re.DOTALL)
 
 
 @dataclass(frozen=True)
@@ -84,7 +88,12 @@ def owners(folder: Path, files: Sequence[Path]) -> Owned:
                 label = name
             else:
                 label = name if (folder / name).is_dir() else _without_ending(name)
-            yield from ((Submitter(label, (Person(label, (label,)),)), file) for file in own)
+            yield from ((submitter_named(label), file) for file in own)
+
+
+def submitter_named(label: str) -> Submitter:
+    """Return the submitter that a label stands for, as far as the label alone tells."""
+    return _moodle(label) or Submitter(label, (Person(label, (label,)),))
 
 
 def _entries(folder: Path, files: Sequence[Path]) -> dict[str, list[Path]]:

@@ -1,4 +1,4 @@
-"""The class report: one offline page with the scores, the common mistakes and similar code."""
+"""Two offline pages about a class: its report, and one without names or code for a lecture."""
 
 from __future__ import annotations
 
@@ -25,24 +25,27 @@ MOST_RULES = 5  # per lab
 _TEMPLATE = Path(__file__).parent / "templates" / "report.html"
 
 
-def write_report(rows: Sequence[Row], out: Path) -> Path:
-    """Write ``report.html`` for the rows that were graded into `out`, and return its path."""
+def class_pages(rows: Sequence[Row], out: Path) -> dict[str, bytes]:
+    """Return ``report.html`` and ``lecture.html``, for the rows that were graded into `out`."""
     best: dict[str, dict[str, Row]] = {}
     for row in sorted(
         (row for row in rows if row["status"] == "marked"), key=lambda r: r["points"]
     ):
         best.setdefault(row["lab"], {})[row["student"]] = row
     template = jinja2.Template(_TEMPLATE.read_text("utf-8"), autoescape=True, trim_blocks=True)
-    page = template.render(
-        labs=[_section(lab, best[lab], out) for lab in sorted(best)],
-        reviews=[row for row in rows if row.get("needs_review")],
-        tokens={name: "".join(f"--{k}: {v};" for k, v in TOKENS[name].items()) for name in TOKENS},
-        player_css="\n".join(sheet.read_text("utf-8") for sheet in PLAYER_STYLES),
-        script=player_script().replace("</script", "<\\/script"),
-    )
-    path = out / "report.html"
-    path.write_text(page, encoding="utf-8", errors="backslashreplace")
-    return path
+    values = {
+        "labs": [_section(lab, best[lab], out) for lab in sorted(best)],
+        "reviews": [row for row in rows if row.get("needs_review")],
+        "tokens": {
+            name: "".join(f"--{k}: {v};" for k, v in TOKENS[name].items()) for name in TOKENS
+        },
+        "player_css": "\n".join(sheet.read_text("utf-8") for sheet in PLAYER_STYLES),
+        "script": player_script().replace("</script", "<\\/script"),
+    }
+    return {
+        name: template.render(values, private=private).encode(errors="backslashreplace")
+        for name, private in (("report.html", True), ("lecture.html", False))
+    }
 
 
 def _section(slug: str, rows: Mapping[str, Row], out: Path) -> dict[str, Any]:
@@ -88,13 +91,15 @@ def _rules(slug: str, runs: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]
     texts = rule_texts(slug)
     rules = []
     for number in sorted(counts, key=lambda n: (-counts[n], int(n)))[:MOST_RULES]:
-        run = min((own[number] for own in runs if number in own), key=lambda one: one["events"])
+        found = (own[number] for own in runs if number in own)
+        run = min(found, key=lambda one: (not one.get("anonymous"), one["events"]))
         rules.append(
             {
                 "number": number,
                 "students": counts[number],
                 "text": markdown2html_mistune(texts.get(int(number), "")),
                 "report": run["report"],
+                "anonymous": run.get("anonymous"),
                 # Without any "<", nothing that a student wrote can end the script element.
                 "player": run["player"].replace("<", "\\u003c"),
             }

@@ -55,11 +55,6 @@ def squashed(text: str) -> str:
     return "".join(c for c in unicodedata.normalize("NFKD", text.casefold()) if c.isalnum())
 
 
-def is_points_possible(row: list[str]) -> bool:
-    """Whether this is the row in which Canvas states each column's maximum."""
-    return "pointspossible" in map(squashed, row)
-
-
 def _role(heading: str) -> str:
     plain = squashed(heading)
     return next((role for role, names in _HEADINGS.items() if re.fullmatch(names, plain)), "")
@@ -97,6 +92,7 @@ class Roster:
         top = counts.index(max(counts)) if any(counts) else 0  # anything above it is a title
         self.head, self.rows = [cell.strip() for cell in rows[top]] if rows else [], rows[top + 1 :]
         self._worksheet = self._worksheet_columns()
+        self.possible = self._points_possible()
         if any(counts) or self._worksheet or _formats.has_unknown_headings(rows):
             self.platform = self._platform()
             self.roles = self._roles()
@@ -123,6 +119,11 @@ class Roster:
         row = self.rows[place]
         name, ids = self._name(row), self._cells(row, "id")
         return f"{name} ({ids[0]})" if name and ids else name or ids[0]
+
+    def identity(self, place: int) -> str:
+        """Return what tells the student in a row from a namesake in another roster."""
+        row = self.rows[place]
+        return " ".join([self._name(row), *sorted(map(_id, self._ids(row)))])
 
     def find(self, submitter: Submitter, person: Person) -> int:
         """Return a person's row: by the platform's id, or else by another id, or else by name.
@@ -219,12 +220,20 @@ class Roster:
             return _formats.translated_worksheet(self.rows)
         return _formats.Worksheet(identifier, grade, self.column("Maximum grade", "Scale"))
 
+    def _points_possible(self) -> list[str] | None:
+        """Return the row in which Canvas states each column's maximum, in whatever language."""
+        id, section = self.column("ID"), self.column("Section")
+        if id is None or section is None:
+            return None
+        nobody = (r for r in self.rows[:3] if r[0].strip() and not "".join(r[id : section + 1]))
+        named = (row for row in self.rows if "pointspossible" in map(squashed, row))
+        return next(named, None) or next(nobody, None)
+
     def _platform(self) -> str:
         def has(*headings: str) -> bool:
             return all(self.column(heading) is not None for heading in headings)
 
-        possible = any(map(is_points_possible, self.rows[:3]))
-        if has("ID", "Section") and (possible or has("SIS User ID") or has("SIS Login ID")):
+        if has("ID", "Section") and (self.possible or has("SIS User ID") or has("SIS Login ID")):
             return CANVAS
         if self._worksheet:
             return WORKSHEET
@@ -270,7 +279,7 @@ class Roster:
         return self.column(heading) if heading else None
 
     def _is_student(self, row: list[str]) -> bool:
-        if self.platform == CANVAS and (is_points_possible(row) or "Student, Test" in row):
+        if self.platform == CANVAS and (row is self.possible or "Student, Test" in row):
             return False
         repeated = [cell.strip() for cell in row] == self.head
         return not repeated and bool(self._name(row) or self._cells(row, "id"))

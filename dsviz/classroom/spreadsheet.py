@@ -86,19 +86,15 @@ def _unwrapped(cell: str) -> str:
     return match[1] if match else cell
 
 
-def write_sheet(
-    path: Path,
-    rows: Iterable[Sequence[str]],
-    separator: str = ",",
-    quote_all: bool = False,
-    bom: bool = True,
-) -> None:
-    """Write rows as UTF-8. Excel needs the byte-order mark, `bom`, to recognize that."""
+def sheet_bytes(
+    rows: Iterable[Sequence[str]], separator: str = ",", quote_all: bool = False, bom: bool = True
+) -> bytes:
+    """Return rows as CSV in UTF-8. Excel needs the byte-order mark, `bom`, to recognize that."""
     quoting: Literal[0, 1] = csv.QUOTE_ALL if quote_all else csv.QUOTE_MINIMAL
-    encoding = "utf-8-sig" if bom else "utf-8"
-    with path.open("w", encoding=encoding, newline="", errors="backslashreplace") as file:
-        writer = csv.writer(file, delimiter=separator, quoting=quoting)
-        writer.writerows([as_text(cell) for cell in row] for row in rows)
+    text = io.StringIO(newline="")
+    writer = csv.writer(text, delimiter=separator, quoting=quoting)
+    writer.writerows([as_text(cell) for cell in row] for row in rows)
+    return text.getvalue().encode("utf-8-sig" if bom else "utf-8", "backslashreplace")
 
 
 def as_text(cell: str) -> str:

@@ -18,7 +18,7 @@ from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import MAX_BYTES, Submission, parsed, read_submission
 from dsviz.texts import decoded
 
-MOST_NOTEBOOKS = 100  # of one student; a course has twenty labs
+MOST_NOTEBOOKS = 300  # of one student; a clone of the course with a working copy has about 200
 MOST_BYTES = 500_000_000  # of one student's notebooks together
 
 _NOTEBOOK = re.compile(r"\.ipynb(\.(json|txt))?", re.IGNORECASE)  # browsers add what they guess

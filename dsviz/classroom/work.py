@@ -16,6 +16,7 @@ from dsviz.grading._notebook.python_version import Written
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Result, lab_named
+from dsviz.grading.sandbox.isolation import require_full_sandbox
 from dsviz.grading.sandbox.nursery import InfrastructureError
 from dsviz.grading.submission import Submission
 
@@ -32,6 +33,7 @@ class Task:
     seeds: tuple[int, ...] | None = None
     written: Written = field(default_factory=Written)
     thorough: bool = False
+    sandboxed: bool = False  # a worker that has joined a cluster late is checked only now
 
     def submission(self) -> Submission:
         """Return what the judge gets."""
@@ -51,13 +53,19 @@ def graded(task: Task) -> dict[str, Any]:
     submission = task.submission()
     about = {"student": task.student, "file": task.file, "lab": task.lab}
     try:
+        if task.sandboxed:
+            require_full_sandbox()
         result = grade(submission, at_once=1)
     except InfrastructureError as error:
         return about | not_graded(f"{error}; grade it again")
     except DsvizError as error:
         return about | not_graded(str(error))
     html = page(result, submission.lab.title, task.student, task.file)
-    return about | marked(result) | {"html": html, "evidence": evidence(submission, result)}
+    return (
+        about
+        | marked(result)
+        | {"html": html, "evidence": evidence(submission, result, task.student)}
+    )
 
 
 def marked(result: Result) -> dict[str, Any]:

@@ -11,6 +11,7 @@ import errno
 import os
 import sys
 from collections.abc import Sequence
+from dataclasses import fields
 from pathlib import Path
 
 from dsviz import __version__
@@ -224,7 +225,7 @@ def _parser() -> argparse.ArgumentParser:
             "Grade one lab notebook and print its score, or grade every notebook in the given "
             "folders or platform exports, and write the grades, a class report and a feedback page "
             "for each. An interrupted run resumes where it stopped. Exits with 0 if every notebook "
-            "could be graded and matched to the roster, regardless of the scores."
+            "could be graded and matched to the roster and needs no review, whatever the scores."
         ),
     )
     grade.add_argument(
@@ -253,21 +254,26 @@ def _parser() -> argparse.ArgumentParser:
         "--secret",
         type=Path,
         metavar="FILE",
-        help="the course secret, from which the hidden seeds are derived",
+        help="the course secret, from which the hidden seeds are derived (default: course.secret)",
     )
     grade.add_argument(
         "--student", default="", metavar="ID", help="the student's ID (single notebook only)"
     )
     grade.add_argument(
         "--roster", type=Path, metavar="FILE",
-        help="a gradebook export or a list of students, written to DIR/gradebook.csv with the "
-            "grades filled in",
+        help="a gradebook export or a list of students; DIR gets a file with their new grades",
     )  # fmt: skip
     grade.add_argument(
         "--column", action="append", default=[], metavar="[LAB=]HEADING",
-        help="the roster's column for a lab, whose grades may be overwritten; repeat it for "
-            "several labs",
+        help="the roster's column for a lab; repeat it for several labs",
     )  # fmt: skip
+    grade.add_argument(
+        "--max-points", action="append", default=[], metavar="[LAB=]NUMBER",
+        help="what that column is worth, if the roster does not say",
+    )  # fmt: skip
+    grade.add_argument(
+        "--overwrite", action="store_true", help="also replace grades that were set by hand"
+    )
     grade.add_argument(
         "--groups", type=Path, metavar="FILE",
         help="a list of students with a Group column, such as Canvas's export of a group set; "
@@ -276,11 +282,20 @@ def _parser() -> argparse.ArgumentParser:
     grade.add_argument(
         "--questions", action="store_true",
         help="also write a printable sheet for each student, with three questions about their own "
-            "code, and a key; needs --secret",
+            "code, and a key",
     )  # fmt: skip
-    grade.add_argument(
-        "--thorough", action="store_true", help="search ten times as long, for grades that count"
+    depth = grade.add_mutually_exclusive_group()
+    depth.add_argument(
+        "--thorough", action="store_true",
+        help="search ten times as long, as is the default for a class and with a secret",
+    )  # fmt: skip
+    depth.add_argument(
+        "--quick", action="store_true", help="a preview: a short search, and no file to import"
     )
+    grade.add_argument(
+        "--no-sandbox", action="store_true",
+        help="run other people's code although it can read your files here",
+    )  # fmt: skip
     grade.add_argument(
         "--by-folder", action="store_true", help="take each top-level folder for one student"
     )
@@ -477,8 +492,8 @@ def _judge(args: argparse.Namespace) -> int:
 def _grade(args: argparse.Namespace) -> int:
     from dsviz.classroom.students import is_class
 
-    if args.column and args.roster is None:
-        raise DsvizError("--column names a column of the roster: add --roster FILE")
+    if (args.column or args.max_points or args.overwrite) and args.roster is None:
+        raise DsvizError("--column, --max-points and --overwrite need a roster: add --roster FILE")
     if args.groups is not None and args.roster is None:
         raise DsvizError("--groups fills in the roster for each member: add --roster FILE")
     classes = [path for path in args.paths if is_class(path) and args.gradescope is None]
@@ -488,27 +503,36 @@ def _grade(args: argparse.Namespace) -> int:
         files = [str(path) for path in args.paths if path not in classes]
         if files:
             raise DsvizError(f"pass either one notebook or folders; {files[0]} is not a folder")
-        from dsviz.commands.grade import grade_folders
+        if args.html is not None:
+            raise DsvizError("--html is for one notebook; a class gets its pages in --out")
+        from dsviz.commands._grade_class import Options, grade_class
 
-        return grade_folders(
-            args.paths, args.out, args.executor, args.jobs, args.secret, args.lab, args.json,
-            args.roster, args.column, args.by_folder, args.groups, args.questions, args.thorough,
-        )  # fmt: skip
+        named = {one.name: getattr(args, one.name) for one in fields(Options)}
+        return grade_class(args.paths, Options(**named))
     if args.questions:
         raise DsvizError("--questions needs a folder or zip with the submissions of a class")
     if args.roster is not None:
         raise DsvizError("--roster needs a folder or zip with the submissions of a class")
-    if args.secret is not None and not args.student:
-        raise DsvizError("--secret also needs the student's ID: add --student ID")
     if args.gradescope is not None:
         from dsviz.commands.grade import grade_for_gradescope
 
+        if args.quick:
+            raise DsvizError("Gradescope's score counts, so leave out --quick")
         return grade_for_gradescope(
-            args.paths[0], args.gradescope, args.lab, args.secret, args.student, args.thorough
-        )
+            args.paths[0], args.gradescope, args.lab, args.secret, args.student,
+            sandboxed=args.secret is not None and not args.no_sandbox,
+        )  # fmt: skip
+    from dsviz.classroom.course import SECRET
     from dsviz.commands.grade import grade_file
 
-    return grade_file(args.paths[0], args.json, args.html, args.secret, args.student, args.thorough)
+    # In a course folder, one notebook gets the grade that it would get with its class.
+    secret = args.secret or (Path(SECRET) if Path(SECRET).is_file() else None)
+    if args.quick and secret:
+        print("This is only a preview: its search is short.", file=sys.stderr)
+    return grade_file(
+        args.paths[0], args.json, args.html, secret, args.student,
+        args.thorough or bool(secret and not args.quick), bool(secret and not args.no_sandbox),
+    )  # fmt: skip
 
 
 def _classroom(args: argparse.Namespace) -> int:

@@ -14,14 +14,18 @@ from concurrent.futures import Future
 
 import nbformat
 import pytest
+from classroom.test_students import put
 from labtools import ROOT, answers, notebook, written
 
 from dsviz._cells.syntax import tree
+from dsviz.classroom._record import Graded
 from dsviz.classroom.course import make_course
 from dsviz.classroom.feedback import page
 from dsviz.classroom.handed_in import rebuilt
-from dsviz.classroom.many import grade_folder, notebooks, write_csv, write_grades
-from dsviz.commands.grade import grade_folders
+from dsviz.classroom.many import Settings, grade_folder, notebooks
+from dsviz.classroom.outputs import _overview, tables_of
+from dsviz.classroom.platforms import submitter_named
+from dsviz.commands._grade_class import Options, grade_class
 from dsviz.errors import DsvizError
 from dsviz.grading.grade import mark
 from dsviz.grading.lab import Mark, Result, all_labs, lab_named
@@ -133,43 +137,39 @@ def test_another_grader_means_grading_again(graded_class, monkeypatch, tmp_path)
     assert again.done == ["cleo", "cleo"]
 
 
-def test_a_normal_run_keeps_a_thorough_result(graded_class, tmp_path):
-    root, again = graded_class[0], AtOnce()
-    cleo = [("cleo", root / "cleo" / SLUG / f"{SLUG}.ipynb")]
-    thorough = grade_folder(cleo, root, tmp_path, again, thorough=True)
-    assert grade_folder(cleo, root, tmp_path, again) == thorough
-    assert again.done == ["cleo"]
-
-
 def test_another_secret_means_grading_again(graded_class):
     root, out, _ = graded_class
     again = AtOnce()
-    grade_folder([("cleo", root / "cleo" / SLUG / f"{SLUG}.ipynb")], root, out, again, "s" * 20)
+    grade_folder(
+        [("cleo", root / "cleo" / SLUG / f"{SLUG}.ipynb")], root, out, again, Settings("s" * 20)
+    )
     assert again.done == ["cleo"]
 
 
-def test_practice_results_are_made_again_where_bubblewrap_is_now(graded_class, monkeypatch):
-    root, out, _ = graded_class
-    [kept] = (out / "results").glob("cleo*.json")
+def test_practice_results_are_made_again_where_bubblewrap_is_now(graded_class):
+    root, out, rows = graded_class
+    kept = out / "results" / f"{rows_by_student(rows)['cleo']['name']}.json"
     text = kept.read_text(encoding="utf-8")
     row = json.loads(text) | {"isolation": "limits"}
     kept.write_text(json.dumps(row), encoding="utf-8")
     again = AtOnce()
-    monkeypatch.setattr("dsviz.classroom.many.shutil.which", lambda name: "/usr/bin/bwrap")
-    grade_folder(notebooks(root), root, out, again)
+    grade_folder(notebooks(root), root, out, again, Settings(sandboxed=True))
     assert "cleo" in again.done
     kept.write_text(text, encoding="utf-8")
 
 
-def test_spreadsheets_take_names_for_text(graded_class, tmp_path):
-    write_csv(graded_class[2], tmp_path / "marks.csv")
-    with open(tmp_path / "marks.csv", encoding="utf-8", newline="") as file:
-        lines = list(csv.DictReader(file))
+def recorded(rows):
+    return [Graded(row, submitter_named(row["student"])) for row in rows]
+
+
+def test_spreadsheets_take_names_for_text(graded_class):
+    marks = tables_of(recorded(graded_class[2]), graded_class[1])["marks.csv"]
+    lines = list(csv.DictReader(marks.decode().splitlines()))
     assert [line["student"] for line in lines if "eve" in line["student"]] == ["'=eve()"]
     assert [line["points"] for line in lines if line["student"] == "stray"] == [""]
 
 
-def test_a_learning_platform_gets_a_line_a_student_and_a_column_a_lab(tmp_path):
+def test_a_learning_platform_gets_a_line_a_student_and_a_column_a_lab():
     def row(student, lab, points, status="marked"):
         return {"student": student, "lab": lab, "points": points, "status": status}
 
@@ -178,18 +178,19 @@ def test_a_learning_platform_gets_a_line_a_student_and_a_column_a_lab(tmp_path):
         row("bob", "04-quorum", 3), row("bob", "04-quorum", 6), row("bob", "04-quorum", 5),
         row("cleo", "18-write-ahead-log", None, "not graded"),
     ]  # fmt: skip
-    write_grades(rows, tmp_path / "grades.csv")
-    assert (tmp_path / "grades.csv").read_text().splitlines() == [
-        "student,04-quorum,18-write-ahead-log",
-        "ada,10,7",
-        "bob,6,",
-        "cleo,,",
+    assert _overview(recorded(rows)) == [
+        ["student", "04-quorum", "18-write-ahead-log"],
+        ["ada", 10, 7],
+        ["bob", 6, None],
+        ["cleo", None, None],
     ]
 
 
 def test_a_folder_without_notebooks_is_said_so(tmp_path):
     with pytest.raises(DsvizError, match="no notebooks of 04-quorum in"):
-        grade_folders([tmp_path], tmp_path / "out", lab="04-quorum")
+        grade_class(
+            [put(tmp_path, {"in/.keep": ""}) / "in"], Options(tmp_path / "out", lab="04-quorum")
+        )
 
 
 # Killed and stopped ---------------------------------------------------------------------------
@@ -245,12 +246,10 @@ def test_a_run_that_was_ended_leaves_nothing_running_and_goes_on(stubs, how):
     kept = {path: path.stat().st_mtime_ns for path in (stubs / "out" / "results").glob("*.json")}
     assert 1 <= len(kept) < 5
     if how == signal.SIGINT:
-        assert re.fullmatch(
-            r"stopped: \d of 5 notebooks are graded .* the same command to resume\n", err
-        )
+        assert re.fullmatch(r"stopped: .* the same command to resume\n", err)
         assert run.returncode == 130
     assert out == ""
-    assert grade_folders([stubs / "in"], stubs / "out", jobs=1) == 0
+    assert grade_class([stubs / "in"], Options(stubs / "out", jobs=1)) == 0
     assert {path: path.stat().st_mtime_ns for path in kept} == kept
     with open(stubs / "out" / "marks.csv", encoding="utf-8") as file:
         assert [line["points"] for line in csv.DictReader(file)] == ["0"] * 5

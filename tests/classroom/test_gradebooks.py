@@ -5,14 +5,13 @@ import re
 import shlex
 
 import pytest
+from classroom.importing import fill
 from classroom.test_platforms import OTHER, table
 from classroom.test_students import put
 
 from dsviz.classroom.columns import _fit
-from dsviz.classroom.gradebook import fill
 from dsviz.classroom.platforms import owners
 from dsviz.classroom.roster import Roster
-from dsviz.classroom.uploads import write_uploads
 from dsviz.commands.cli import main
 from dsviz.errors import DsvizError
 
@@ -90,11 +89,11 @@ def column(rows, heading):
 def filled(tmp_path):
     """Fills in a roster; returns its rows, what was said, and whether every grade found a row."""
 
-    def run(rows, export, *columns, groups=None):
-        roster, out = Roster(saved(tmp_path / "roster.csv", rows)), tmp_path / "out.csv"
+    def run(rows, export, *columns, groups=None, **choices):
+        roster = Roster(saved(tmp_path / "roster.csv", rows))
         members = groups and Roster(saved(tmp_path / "groups.csv", groups))
-        lines, complete = fill(roster, grades_of(export, tmp_path), out, columns, members)
-        return table(out), "\n".join(lines), complete
+        grades = grades_of(export, tmp_path)
+        return fill(roster, grades, tmp_path, columns, groups=members, **choices)
 
     return run
 
@@ -138,7 +137,8 @@ def test_a_doubtful_column_stops_the_run_and_the_advice_works(case, filled):
     with pytest.raises(DsvizError) as error:
         filled(DOUBTFUL[case], CANVAS)
     option = shlex.split(re.search(r"add --column (.*)\. Otherwise", str(error.value))[1])
-    assert filled(DOUBTFUL[case], CANVAS, *option)[0][4][4] == "0"
+    choices = {"overwrite": True, "maxima": ["10"] * (case == "no points")}
+    assert filled(DOUBTFUL[case], CANVAS, *option, **choices)[0][4][4] == "0"
 
 
 def test_a_new_column_can_be_asked_for(filled):
@@ -159,6 +159,8 @@ def test_the_wrong_labs_notebook_does_not_replace_an_earlier_grade(filled):
 
 SCALE = ENGLISH.replace("Maximum grade", "Scale")
 NO_POINTS = {
+    "complete": (canvas((f"{LAB} (7)", "10.00", "complete")), CANVAS, "Complete or Incomplete"),
+    "incomplete": (canvas(("Lab 10 (7)", "10.00", "Incomplete")), CANVAS, "Complete or Incomplete"),
     "a scale": (worksheet(SCALE, maximum="Fail\nPass"), MOODLE, r"scale \(Fail, Pass\) instead"),
     "a German scale of numbers": (worksheet(GERMAN, maximum="1\n2\n3"), MOODLE, "has a scale"),
     "letters": (blackboard(f"{LAB} [Total Pts: 10 Letter] |5"), BLACKBOARD, "display to Score"),
@@ -182,7 +184,7 @@ def test_a_column_that_takes_no_points_is_refused(case, filled, tmp_path):
     rows, export, advice = NO_POINTS[case]
     with pytest.raises(DsvizError, match=advice):
         filled(rows, export)
-    assert not (tmp_path / "out.csv").exists()
+    assert not (tmp_path / "gradebook.csv").exists()
 
 
 @pytest.mark.parametrize("maximum", ["2.0E+01", "2,00E+01", "2e1", "200E-1", "20.00"])
@@ -201,7 +203,7 @@ def test_a_column_that_canvas_computes_is_called_read_only(maximum, filled):
 def test_an_unreadable_maximum_is_quoted(maximum, filled, tmp_path):
     with pytest.raises(DsvizError, match=re.escape(f"has {maximum!r} under Points Possible")):
         filled(canvas((f"{LAB} (7)", maximum, "")), CANVAS)
-    assert not (tmp_path / "out.csv").exists()
+    assert not (tmp_path / "gradebook.csv").exists()
 
 
 def test_a_worksheets_maximum_with_an_exponent_is_not_a_scale(filled):
@@ -214,11 +216,11 @@ def test_a_worksheet_takes_grades_only_in_its_grade_column(filled):
         filled(worksheet(), MOODLE, "Maximum grade")
 
 
-def test_brightspace_gets_the_ids_and_the_points_only(filled):
+def test_brightspace_gets_the_ids_and_the_points_only(filled, tmp_path):
     points = f"{LAB} Points Grade <Numeric MaxPoints:25>"
     derived = [f"{LAB} Weighted Grade <Numeric MaxPoints:25>", f"{LAB} Scheme Symbol"]
     rows, _, _ = filled(brightspace(points, *derived), BRIGHTSPACE)
-    assert rows[0] == ["OrgDefinedId", points, "End-of-Line Indicator"]
+    assert table(tmp_path / "gradebook.csv")[0] == ["OrgDefinedId", points, "End-of-Line Indicator"]
     assert column(rows, points) == ["5", "2.5", "0", ""]
 
 
@@ -228,13 +230,13 @@ def test_a_grade_that_the_platform_would_ignore_is_reported(filled):
     rows, said, complete = filled(locked, MOODLE)
     assert (column(rows, "Grade"), complete) == (["", "1", "0", ""], False)
     assert "is locked" in said
-    assert "0 of 4 grades" in filled(canvas((LAB, "10.00", "N/A")), CANVAS)[1]
+    assert "0 new grades" in filled(canvas((LAB, "10.00", "N/A")), CANVAS)[1]
 
 
 def test_the_changes_are_printed(filled):
     roster = canvas((LAB, "10.00", ""))
     roster[3][4], roster[4][4] = "7.50", "0.00"
-    assert filled(roster, CANVAS)[1].splitlines()[2:5] == [
+    assert filled(roster, CANVAS, overwrite=True)[1].splitlines()[1:4] == [
         "  no grade -> 2: Okafor, Mira (4101)",
         "  7.50 -> 1 (overwritten): Lind, Jonas (4102)",
         "  Unchanged: 1.",
@@ -246,7 +248,91 @@ def test_canvas_with_separate_names_gets_no_byte_order_mark(filled, tmp_path):
     names = [["LastName", "FirstName"], ["Points Possible", ""]]
     names += [row[0].split(", ") for row in roster[2:]]
     assert filled([a + b[1:] for a, b in zip(names, roster, strict=True)], CANVAS)[2]
-    assert (tmp_path / "out.csv").read_bytes().startswith(b"LastName,")
+    assert (tmp_path / "gradebook.csv").read_bytes().startswith(b"LastName,")
+
+
+def test_canvas_gets_only_the_ids_the_labs_column_and_the_new_grades(filled, tmp_path):
+    roster = canvas(("Essay (6)", "5.00", "4.00"), (f"{LAB} (7)", "20.00", ""))
+    roster[3][5] = "2.00"
+    filled(roster, CANVAS)
+    assert table(tmp_path / "gradebook.csv") == [
+        ["Student", "ID", "SIS Login ID", "Section", f"{LAB} (7)"],
+        ["Points Possible", "", "", "", "20"],
+        ["Okafor, Mira", "4101", "u0", "A", "4"],
+        ["Sato, Emi", "4103", "u2", "A", "0"],
+    ]
+
+
+def test_canvas_gets_no_empty_cell_which_would_erase_a_grade(filled, tmp_path):
+    export = CANVAS | {"okaformira_4101_90011_a": {LAB: 2, "04-quorum": 9}}
+    filled(canvas(("04-quorum", "10", ""), (LAB, "10", "")), export)
+    found = {path.name: [row[4:] for row in table(path)] for path in tmp_path.glob("gradebook*")}
+    assert found == {
+        "gradebook-04-quorum.csv": [["04-quorum"], ["10"], ["9"]],
+        f"gradebook-{LAB}.csv": [[LAB], ["10"], ["2"], ["1"], ["0"]],
+    }
+
+
+def test_a_worksheet_does_not_repeat_its_feedback_comments(filled, tmp_path):
+    filled(with_column(worksheet(), 9, "Feedback comments", *["Good"] * 4), MOODLE)
+    head, *rows = table(tmp_path / "gradebook.csv")
+    assert head == [*ENGLISH.split(",")[:3], "Grade", "Submitted at", "Graded at"]
+    assert [row[3] for row in rows] == ["2", "1", "0"]
+
+
+def test_a_grade_of_0_in_a_worksheet_is_named(filled):
+    assert "skips a grade of 0, so check these there: Emi Sato" in filled(worksheet(), MOODLE)[1]
+    assert "grade of 0" not in filled(worksheet(), dict.fromkeys(MOODLE, 1))[1]
+    assert "grade of 0" not in filled(canvas((LAB, "10.00", "")), CANVAS)[1]
+
+
+WITHOUT_A_MAXIMUM = {
+    "Canvas": (canvas((f"{LAB} (7)", "", ""))[:1] + canvas((LAB, "", ""))[2:], CANVAS),
+    "Moodle": (
+        [
+            [
+                "First name",
+                "Last name",
+                "Email address",
+                f"Assignment: {LAB} (Real)",
+                "Last downloaded from this course",
+            ],
+            *(
+                [*name.split(), f"{n}@example.edu", "-", "1791000000"]
+                for n, name in enumerate(NAMES)
+            ),
+        ],
+        MOODLE,
+    ),
+    "a list": ([["Name", "Lab 10"], *([name, ""] for name in NAMES)], MOODLE),
+}
+
+
+@pytest.mark.parametrize("case", WITHOUT_A_MAXIMUM)
+def test_a_maximum_is_asked_for_and_not_guessed(case, filled):
+    with pytest.raises(DsvizError, match=f"add --max-points {LAB}=NUMBER"):
+        filled(*WITHOUT_A_MAXIMUM[case])
+    assert "no grade -> 20: " in filled(*WITHOUT_A_MAXIMUM[case], maxima=[f"{LAB}=100"])[1]
+    with pytest.raises(DsvizError, match="must be a number above 0"):
+        filled(*WITHOUT_A_MAXIMUM[case], maxima=["lots"])
+
+
+def test_a_stated_maximum_is_read_in_any_language_and_not_contradicted(filled, tmp_path):
+    roster = canvas((f"{LAB} (7)", "100,00", ""))
+    roster[1][0] = "Mögliche Punkte"
+    rows, said, _ = filled(roster, CANVAS)
+    assert (column(rows, f"{LAB} (7)"), "Punkte" in said) == (["20", "10", "0", ""], False)
+    assert table(tmp_path / "gradebook.csv")[1] == ["Points Possible", "", "", "", "100"]
+    with pytest.raises(DsvizError, match="is worth 100 points"):
+        filled(roster, CANVAS, maxima=["10"])
+
+
+@pytest.mark.parametrize("name", ["Nguye\u0302\u0303n, An", "शर्मा, राहुल", "สมศักดิ์, ใจดี"])
+def test_canvas_keeps_combining_marks_in_a_files_name(name, filled):
+    roster = canvas((LAB, "10.00", ""))
+    roster[2][0] = name
+    rows, _, complete = filled(roster, {name.lower().replace(", ", "") + "_4101_90011_a": 7})
+    assert (column(rows, LAB), complete) == (["7", "", "", ""], True)
 
 
 # Other languages --------------------------------------------------------------------------------
@@ -263,7 +349,7 @@ def test_canvas_with_separate_names_gets_no_byte_order_mark(filled, tmp_path):
 )
 def test_a_translated_worksheet_is_filled_in(head, word, maximum, old, expected, filled):
     roster = worksheet(head, word, maximum, old)
-    rows, _, complete = filled(roster, MOODLE)
+    rows, _, complete = filled(roster, MOODLE, overwrite=True)
     assert (rows[0], [row[4] for row in rows[1:]], complete) == (roster[0], expected, True)
 
 
@@ -291,7 +377,7 @@ def test_a_translated_blackboard_column_is_scaled(head, details, filled, tmp_pat
     heading = f"{LAB} [{details}] |5510"
     rows, _, _ = filled(blackboard(heading, head), BLACKBOARD)
     assert column(rows, heading) == ["20", "10", "0", ""]
-    assert '"Okafor","Mira",' in (tmp_path / "out.csv").read_text("utf-8")
+    assert '"Okafor","Mira",' in (tmp_path / "gradebook.csv").read_text("utf-8")
 
 
 def test_unknown_headings_are_not_a_student(filled):
@@ -299,9 +385,8 @@ def test_unknown_headings_are_not_a_student(filled):
     roster = [head, *([*name.split(), f"{i}@example.edu", "-"] for i, name in enumerate(NAMES))]
     with pytest.raises(DsvizError, match="--column"):
         filled(roster, MOODLE)
-    rows, said, _ = filled(roster, MOODLE, head[3])
+    rows, _, _ = filled(roster, MOODLE, head[3], maxima=["10"])
     assert (rows[0], column(rows, head[3])) == (head, ["2", "1", "0", "-"])
-    assert "gives no maximum" in said
 
 
 # Groups -----------------------------------------------------------------------------------------
@@ -319,9 +404,8 @@ def test_each_member_of_a_moodle_group_gets_the_grade(ids, head, group, marker, 
 
 
 def test_a_groups_number_is_not_a_participants(filled):
-    rows, said, complete = filled(worksheet(ids=(32, 33, 34, 31)), TEAMS)
-    assert (column(rows, "Grade"), complete) == ([""] * 4, False)
-    assert "its number belongs to Tomas Vega" in said
+    with pytest.raises(DsvizError, match="its number belongs to Tomas Vega"):
+        filled(worksheet(ids=(32, 33, 34, 31)), TEAMS)
 
 
 def test_moodle_group_names_lose_characters_and_the_default_group_is_no_team(filled):
@@ -341,7 +425,12 @@ def test_a_graded_worksheet_may_be_another_assignments_when_groups_submit(filled
     roster = with_column(worksheet(grade="9.00"), 4, "Group", *RED_AND_BLUE)
     with pytest.raises(DsvizError, match=f"--column {LAB}=Grade"):
         filled(roster, TEAMS)
-    assert column(filled(roster, TEAMS, "Grade")[0], "Grade") == ["2", "2", "1", "1"]
+    assert column(filled(roster, TEAMS, "Grade", overwrite=True)[0], "Grade") == [
+        "2",
+        "2",
+        "1",
+        "1",
+    ]
 
 
 def test_a_worksheet_lists_the_groups_for_another_roster(filled):
@@ -355,20 +444,14 @@ def test_each_member_of_a_canvas_group_gets_the_grade(filled):
     roster, groups = canvas((LAB, "10.00", "")), group_set("Team_1", "Team_1", "Team Blue", "")
     rows, _, complete = filled(roster, export, groups=groups)
     assert (column(rows, LAB), complete) == (["2", "2", "1", "7"], True)
-    rows, said, complete = filled(roster, export)
-    assert (column(rows, LAB), complete, "add --groups" in said) == (["", "", "", "7"], False, True)
+    with pytest.raises(DsvizError, match="add --groups"):
+        filled(roster, export)
 
 
 def test_a_canvas_group_from_another_group_set_gets_no_grade(filled):
     groups = group_set(*RED_AND_BLUE)
-    rows, said, _ = filled(canvas((LAB, "10.00", "")), {"teamred_4103_90011_a": 2}, groups=groups)
-    assert "user 4103 is not in that group" in said
-    assert column(rows, LAB) == [""] * 4
-
-
-def test_without_a_roster_moodle_groups_get_no_worksheet(tmp_path):
-    said = "\n".join(write_uploads(grades_of(TEAMS, tmp_path), tmp_path))
-    assert ("grade with --roster" in said, list(tmp_path.iterdir())) == (True, [])
+    with pytest.raises(DsvizError, match="user 4103 is not in that group"):
+        filled(canvas((LAB, "10.00", "")), {"teamred_4103_90011_a": 2}, groups=groups)
 
 
 # The command ------------------------------------------------------------------------------------
@@ -385,7 +468,7 @@ def test_the_command_stops_before_grading_and_its_advice_works(tmp_path, monkeyp
         assert not (tmp_path / "graded").exists()
         command += option
     assert main(command) == 0
-    assert column(table("graded/gradebook.csv"), "Lab 10 (702)") == ["0", "0", "", ""]
+    assert [row[-1] for row in table("graded/gradebook.csv")] == ["Lab 10 (702)", "10", "0", "0"]
 
 
 @pytest.mark.parametrize(("title", "fits"), [("Lab 0", True), ("Lab 00", True), ("Lab 3", False)])

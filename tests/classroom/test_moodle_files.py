@@ -1,13 +1,15 @@
 """What goes back to Moodle overrides nobody without a grade, and reaches the right student."""
 
 import zipfile
+from io import BytesIO
 
 import pytest
+from classroom.importing import fill
 from classroom.test_gradebooks import saved, table
 
-from dsviz.classroom.gradebook import fill
+from dsviz.classroom._record import Record
 from dsviz.classroom.layout import Entry
-from dsviz.classroom.outputs import _moodle_feedback
+from dsviz.classroom.outputs import moodle_feedback
 from dsviz.classroom.platforms import MOODLE, Person, Submitter
 from dsviz.classroom.roster import Roster
 
@@ -36,12 +38,12 @@ def test_no_file_has_a_cell_without_a_new_grade(head, tmp_path):
     rows = ("Ada,Byron,,a@x.org,-,-", "Ben,Ito,,b@x.org,-,5.00", "Cy,Ode,,c@x.org,-,-")
     roster = roster_of(tmp_path, head, *(f"{row},179868593{n}" for n, row in enumerate(rows)))
     grades = {ADA: {FIRST: 7, SECOND: 0}, BEN: {FIRST: 9, SECOND: 5}}
-    said = "\n".join(fill(roster, grades, tmp_path / "out.csv", COLUMNS).lines)
-    first, second = (table(tmp_path / f"out-{lab}.csv")[1:] for lab in (FIRST, SECOND))
+    said = fill(roster, grades, tmp_path, COLUMNS, maxima=[f"{FIRST}=10", f"{SECOND}=10"]).said
+    first, second = (table(tmp_path / f"gradebook-{lab}.csv")[1:] for lab in (FIRST, SECOND))
     assert [row[-3:-1] for row in first] == [["a@x.org", "7"], ["b@x.org", "9"]]
     assert [row[-3:] for row in second] == [["a@x.org", "0", "1798685930"]]
-    assert table(tmp_path / f"out-{FIRST}.csv")[0][-1] == head.split(",")[-1]
-    assert (said.count("Gradebook to import"), "overridden" in said) == (2, True)
+    assert table(tmp_path / f"gradebook-{FIRST}.csv")[0][-1] == head.split(",")[-1]
+    assert "overridden" in said
 
 
 @pytest.mark.parametrize(
@@ -51,29 +53,30 @@ def test_no_file_has_a_cell_without_a_new_grade(head, tmp_path):
 def test_a_draft_and_an_overridden_grade_are_named(status, tmp_path):
     rows = (f"Participant 7,Ada Byron,{status},,10,Yes", "Participant 8,Ben Ito,Submitted,,10,No")
     grades = {ADA: {FIRST: 7}, BEN: {FIRST: 9}}
-    said = "\n".join(
-        fill(roster_of(tmp_path, WORKSHEET, *rows), grades, tmp_path / "out.csv").lines
-    )
+    said = fill(roster_of(tmp_path, WORKSHEET, *rows), grades, tmp_path).said
     assert "only a draft (not submitted): Ada Byron (Participant 7)." in said
     assert "clear 'Overridden'" in said
 
 
 def feedback(folder, points, roster=None):
-    entries, rows = [Entry(who, folder, FIRST) for who, _ in points], []
-    for _, got in points:
+    entries, rows, record = [Entry(who, folder, FIRST) for who, _ in points], [], Record(folder)
+    for who, got in points:
         (folder / f"{got}.html").write_text(str(got))
-        rows.append({"status": "marked", "lab": FIRST, "points": got, "feedback": f"{got}.html"})
-    said = _moodle_feedback(entries, rows, folder, roster, None)[0]
-    if not (folder / f"moodle-feedback-{FIRST}.zip").exists():
+        row = {"student": who.label, "status": "marked", "lab": FIRST, "points": got, "max": 10}
+        rows.append(row | {"feedback": f"{got}.html"})
+    said = moodle_feedback(entries, rows, record, (roster, None))[0]
+    if not record.imports.files:
         return said
-    with zipfile.ZipFile(folder / f"moodle-feedback-{FIRST}.zip") as archive:
+    with zipfile.ZipFile(BytesIO(record.imports.files[f"moodle-feedback-{FIRST}.zip"])) as archive:
         suffix = "_assignsubmission_file/feedback.html"
         return {name.removesuffix(suffix): int(archive.read(name)) for name in archive.namelist()}
 
 
 def test_the_zip_has_everyones_best_page_under_their_number(tmp_path):
     points = [(ADA, 9), (ADA, 2), (student("Ada Byron", "9"), 4), (student("../José_2", "3"), 1)]
-    assert feedback(tmp_path, points) == {"Ada Byron_7": 9, "Ada Byron_9": 4, "José 2_3": 1}
+    rows = (f"Participant {who.key},{who.people[0].name},,,10,Yes" for who, _ in points[1:])
+    roster = roster_of(tmp_path, WORKSHEET, *rows)
+    assert feedback(tmp_path, points, roster) == {"Ada Byron_7": 9, "Ada Byron_9": 4, "José 2_3": 1}
 
 
 def test_a_groups_feedback_has_the_groups_number_unless_that_could_be_a_students(tmp_path):
@@ -100,8 +103,5 @@ def test_student_ids_are_not_the_times_of_an_export(heading, first, tmp_path):
     rows = (f"Ada,Byron,a@x.org,A,{first}", f"Ben,Ito,b@x.org,B,{first + 1}")
     roster = roster_of(tmp_path, f"First name,Last name,Email,Section,{heading}", *rows)
     assert roster.platform != MOODLE
-    fill(roster, {ADA: {FIRST: 7}}, tmp_path / "out.csv")
-    assert [",".join(row) for row in table(tmp_path / "out.csv")[1:]] == [
-        f"{rows[0]},7",
-        f"{rows[1]},",
-    ]
+    imported = fill(roster, {ADA: {FIRST: 7}}, tmp_path).rows
+    assert [",".join(row) for row in imported[1:]] == [f"{rows[0]},7", f"{rows[1]},"]

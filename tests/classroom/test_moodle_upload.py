@@ -10,14 +10,12 @@ from classroom.test_gradebooks import (
     JAPANESE,
     MOODLE,
     filled,  # noqa: F401 (a fixture)
-    grades_of,
     with_column,
     worksheet,
 )
 from labtools import ROOT
 
 from dsviz.classroom.roster import squashed
-from dsviz.classroom.uploads import write_uploads
 
 OPTION = "Allow updating records"
 RUSSIAN = "Идентификатор,Полное имя,Адрес,Статус,Оценка,Максимальная оценка,Можно изменить"
@@ -36,7 +34,7 @@ def sheet(head, words, grades=("",) * 4, times=("-",) * 4):
 @pytest.fixture
 def fill(filled):  # noqa: F811
     def run(rows):
-        rows, said, complete = filled(rows, MOODLE)
+        rows, said, complete = filled(rows, MOODLE, overwrite=True)
         return [row[GRADE] for row in rows[1:]], said, complete
 
     return run
@@ -66,7 +64,7 @@ def test_a_locked_grade_is_reported(head, yes, no, fill):
 @pytest.mark.parametrize(("word", "count"), [("Ja", 3), ("Nein", 0)])
 def test_all_grades_or_none_can_be_changed(word, count, fill):
     _, said, complete = fill(sheet(GERMAN, [word] * 4))
-    assert f"{count} of 4 grades" in said
+    assert f"{count} new grades" in said
     assert complete == bool(count)
     assert "unclear" not in said
 
@@ -113,7 +111,7 @@ def test_a_regrade_needs_an_option_because_the_time_zone_is_unknown(head, time, 
     # Only the first grade changes: the second stays, the third is new, the fourth has no notebook.
     rows = sheet(head, ["Yes"] * 4, ["7.00", "1.00", "", "5.00"], [time, time, "-", time])
     grades, said, complete = fill(rows)
-    assert (grades, complete) == (["2", "1", "0", "5.00"], True)
+    assert (grades, complete) == (["2", "1.00", "0", "5.00"], True)
     assert OPTION in said
     assert "Moodle may skip 1 of these grades" in said
 
@@ -129,7 +127,3 @@ def test_the_time_of_a_submission_does_not_matter(fill):
     for row in rows[1:]:
         row[SUBMITTED] = "Mittwoch, 14. Oktober 2026, 21:05"
     assert OPTION not in fill(rows)[1]
-
-
-def test_a_worksheet_made_without_a_roster_names_the_option(tmp_path):
-    assert OPTION in "".join(write_uploads(grades_of(MOODLE, tmp_path), tmp_path))

@@ -13,7 +13,7 @@ from dsviz.commands.cli import main
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.python_version import NewerPythonError, Written, refuse_if_too_new
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import Mark, Result
+from dsviz.grading.lab import Mark, Result, lab_named
 from dsviz.grading.submission import notebook_of, parsed, read_submission
 
 SLUG = "03-failover"
@@ -192,25 +192,24 @@ def test_a_folder_in_a_zip_can_be_graded(graded, tmp_path):
     assert table(tmp_path / "graded/grades.csv")[1:] == [["ada", "2"], ["ben", "0"]]
 
 
-def test_the_best_attempt_counts_and_blackboard_gets_a_file(graded, tmp_path):
+def test_the_best_attempt_counts(graded, tmp_path):
     files = {f"in/Lab 3_abyron_{WHEN}_{NB}": TWO, f"in/Lab 3_abyron_{WHEN[:-1]}9_{NB}": ZERO}
     assert graded(files, "in")[0] == 0
-    assert table(tmp_path / "graded/blackboard.csv") == [["Username", SLUG], ["abyron", "2"]]
+    assert table(tmp_path / "graded/grades.csv") == [["student", SLUG], ["abyron", "2"]]
 
 
-def test_canvas_gets_a_file_and_late_work_is_flagged(graded, tmp_path):
+def test_late_work_is_flagged(graded, tmp_path):
     files = {f"in/itoben_LATE_88002_7_{NB}": TWO, f"in/liwei_88003_8_{NB}": ZERO}
     assert "Late, with no penalty applied: itoben_88002." in graded(files, "in")[1]
-    assert table(tmp_path / "graded/canvas.csv") == [
-        ["Student", "ID", "Section", SLUG],
-        ["Points Possible", "", "", "10"],
-        ["itoben", "88002", "", "2"],
-        ["liwei", "88003", "", "0"],
-    ]
     assert [line[-2] for line in table(tmp_path / "graded/marks.csv")] == ["late", "late", ""]
 
 
-def test_two_moodle_assignments_give_one_line_per_student_and_a_worksheet_each(graded, tmp_path):
+def test_a_worse_late_attempt_does_not_make_a_student_late(graded):
+    files = {f"in/alderpia_301_9001_{NB}": TWO, f"in/alderpia_LATE_301_9011_{NB}": ZERO}
+    assert "Late" not in graded(files, "in")[1]
+
+
+def test_two_moodle_assignments_give_one_line_per_student(graded, tmp_path):
     files = {
         "03.zip": zipped({
             f"Ada Byron_5501_assignsubmission_file/{NB}": TWO,
@@ -224,10 +223,6 @@ def test_two_moodle_assignments_give_one_line_per_student_and_a_worksheet_each(g
         ["Ada Byron", "2", "0"],
         ["Li Wei_5502_assignsubmission_file", "2", ""],
         ["Li Wei_5503_assignsubmission_file", "0", ""],
-    ]
-    assert table(tmp_path / "graded/moodle-10-cqrs.csv") == [
-        ["Identifier", "Full name", "Grade", "Last modified (grade)"],
-        ["Participant 6120", "Ada Byron", "0", "-"],
     ]
 
 
@@ -253,19 +248,25 @@ def test_the_roster_is_filled_in_and_an_unknown_student_fails_the_run(graded, tm
     assert "No matching submission: Ben (00418)." in said
     assert "zoe: not in the roster" in said
     written = (tmp_path / "graded/gradebook.csv").read_text("utf-8-sig").splitlines()
-    assert written == [f"Name;ID;{SLUG}", "Ada;00417;2", "Ben;00418;"]
+    assert written == [f"Name;ID;{SLUG}", "Ada;00417;2"]
 
 
 def test_gradescopes_results(graded, tmp_path):
     options = ("submission", "--gradescope", "results/results.json", "--lab", SLUG)
     assert graded({f"submission/{NB}": TWO, "submission/notes.txt": "hi"}, *options)[0] == 0
     results = json.loads((tmp_path / "results/results.json").read_text())
-    assert results["score"] == sum(test["score"] for test in results["tests"]) == 2
-    assert sum(test["max_score"] for test in results["tests"]) == 10
-    assert results["tests"][0]["name"] == "a former leader is fenced"
+    summary, *tests = results["tests"]
+    assert results["score"] == sum(test["score"] for test in tests) == 2
+    assert sum(test["max_score"] for test in tests) == 10
+    assert tests[0]["name"] == "a former leader is fenced"
+    hidden = [not check.visible for check in lab_named(SLUG).checks if check.points]
+    assert [test.get("visibility") == "after_due_date" for test in tests][: len(hidden)] == hidden
+    assert ({*hidden}, summary["visibility"]) == ({True, False}, "after_due_date")
+    assert "2 of 10" in summary["output"]
+    assert "2 of 10" not in results["output"]
     assert graded({f"submission/{NB}": OTHER}, *options)[0] == 2
     results = json.loads((tmp_path / "results/results.json").read_text())
-    assert results["output"] == f"Not graded: this notebook is for 10-cqrs, not for {SLUG}."
+    assert results["output"].startswith(f"Not graded: this notebook is for 10-cqrs, not for {SLUG}")
 
 
 # Files that cannot be graded ---------------------------------------------------------------------

@@ -12,6 +12,8 @@ from marked import solution
 from markupsafe import escape
 
 from dsviz.classroom._question_sheets import _new_rules_first, write_sheets
+from dsviz.classroom._record import Record
+from dsviz.classroom.many import Settings
 from dsviz.commands.cli import main
 from dsviz.grading.lab import lab_named
 
@@ -71,25 +73,24 @@ def test_the_code_runs_only_in_the_sandbox_and_stays_text(graded):
 
 
 def rows_of(graded):
-    return json.loads((graded / "out" / "marks.json").read_text("utf-8"))
+    return [one.row for one in Record(graded / "out").results]
 
 
 def test_a_second_run_makes_nothing_anew_and_names_who_has_no_sheet(graded):
-    said = write_sheets(rows_of(graded), graded / "in", graded / "out", Executor(), SECRET)
+    said = write_sheets(
+        rows_of(graded), graded / "in", graded / "out", Executor(), Settings(SECRET, True)
+    )
     assert [line.partition(":")[0] for line in said[1:]] == [f"No questions for ben ({SLUG})"]
 
 
 def test_another_secret_chooses_other_changes(graded, tmp_path):
-    write_sheets(rows_of(graded), graded / "in", tmp_path / "out", AtOnce(), "x" * 20)
+    write_sheets(rows_of(graded), graded / "in", tmp_path / "out", AtOnce(), Settings("x" * 20))
     assert only(tmp_path, "sheets/*.html") != only(graded, "sheets/*.html")
 
 
-@pytest.mark.parametrize(
-    ("path", "expected"), [("in", "add --secret FILE"), (f"in/ben/{SLUG}.ipynb", "needs a folder")]
-)
-def test_the_option_says_what_it_needs(graded, capsys, path, expected):
-    assert main(["grade", str(graded / path), "--out", str(graded / "x"), "--questions"]) == 2
-    assert expected in capsys.readouterr().err
+def test_the_option_needs_a_class(graded, capsys):
+    assert main(["grade", str(graded / f"in/ben/{SLUG}.ipynb"), "--questions"]) == 2
+    assert "needs a folder" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(("rules", "asked"), [([6, 6, 6, 2, 6, 3], [6, 2, 3]), ([6] * 30, [6] * 3)])

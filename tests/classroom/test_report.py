@@ -11,13 +11,13 @@ from marked import solution
 
 from dsviz.classroom.feedback import page as feedback_page
 from dsviz.classroom.many import grade_folder, notebooks
-from dsviz.classroom.report import rule_texts, write_report
+from dsviz.classroom.report import class_pages, rule_texts
 from dsviz.classroom.similarity import similar
 from dsviz.draw.export import PLAYER_STYLES
 from dsviz.grading.lab import Result, all_labs, lab_named
 
 SLUG = "05-idempotence"
-HOSTILE = "<img src=x onerror=alert(1)>"
+HOSTILE = "<img onerror=alert(1)>"
 
 
 def code_of(cells, slug=SLUG):
@@ -38,11 +38,11 @@ def page(tmp_path_factory):
     work = {HOSTILE: json.dumps(notebook(SLUG, wrong)), "ben": json.dumps(notebook(SLUG, {}))}
     put(root, {f"{who}/{SLUG}.ipynb": text for who, text in (work | {"cleo": "oops"}).items()})
     rows = grade_folder(notebooks(root), root, out, AtOnce())
-    return rows, write_report(rows, out).read_text("utf-8")
+    return rows, *(html.decode() for html in class_pages(rows, out).values())
 
 
 def test_the_scores_are_counted(page):
-    rows, html = page
+    rows, html, _ = page
     assert "0 of 3 passed" in html
     assert 'aria-label="0 points: 2"' in html
     assert f'aria-label="{max(row["points"] for row in rows)} points: 1"' in html
@@ -55,7 +55,7 @@ def test_the_report_and_the_feedback_have_all_of_the_players_styles(page):
 
 
 def test_each_broken_rule_has_a_run_to_play(page):
-    rows, html = page
+    rows, html, _ = page
     reports = [check["report"] for row in rows for check in row["checks"] if "report" in check]
     broken = {report["rule"] for report in reports} - {None}
     assert broken
@@ -67,8 +67,38 @@ def test_each_broken_rule_has_a_run_to_play(page):
 def test_students_are_named_only_in_the_closed_part_and_their_text_stays_text(page):
     public, _, private = page[1].partition('<details class="box private">')
     assert "onerror" not in public
-    assert "&lt;img src=x onerror=alert(1)&gt; and the reference solution" in private
+    assert "&lt;img onerror=alert(1)&gt; and the reference solution" in private
     assert HOSTILE not in private
+
+
+def test_the_page_for_the_lecture_has_the_runs_but_no_name_and_no_code(page):
+    rows, report, lecture = page
+    assert lecture.count('<script type="application/json">') == report.count("broken by 1 of 3") > 0
+    for private in ("onerror", "def on_", "Similar", rows[0]["name"], "cleo"):
+        assert private not in lecture
+    assert "def on_" in report
+
+
+@pytest.mark.parametrize(
+    ("line", "has_player"),
+    [("self.log('by Zebulon Quaye')", True), ("self.send(self.name, 'zebulon')", False)],
+)
+def test_a_run_that_quotes_its_author_is_not_played_in_the_lecture(line, has_player, tmp_path):
+    cells = dict(answers("wrong", SLUG)[0].cells)
+    name, cell = list(lab_named(SLUG).classes.items())[-1]
+    cells[cell] += (
+        f"\nclass {name}({name}):\n    def on_zebulon(self, msg): pass\n"
+        f"    def on_start(self):\n        super().on_start()\n        {line}\n"
+    )
+    root = put(tmp_path / "in", {f"Zebulon Quaye/{SLUG}.ipynb": json.dumps(notebook(SLUG, cells))})
+    rows = grade_folder(notebooks(root), root, tmp_path, AtOnce())
+    lecture = class_pages(rows, tmp_path)["lecture.html"].decode()
+    assert (
+        "zebulon"
+        in (tmp_path / rows[0]["feedback"]).read_text("utf-8").partition('id="runs"')[2].lower()
+    )
+    assert "zebulon" not in lecture.lower()
+    assert ("broken by 1 of 1" in lecture, 'application/json">' in lecture) == (True, has_player)
 
 
 @pytest.mark.parametrize("slug", all_labs())

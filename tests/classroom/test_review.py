@@ -4,31 +4,16 @@ import csv
 import json
 
 import pytest
-from classroom.test_classroom import AtOnce
-from classroom.test_nbgrader import command
+from classroom.test_classroom import AtOnce, recorded
 from classroom.test_platforms import NB, SLUG, ZERO
 from classroom.test_students import put
 from labtools import notebook
-from nbgrader.api import Gradebook
 
 from dsviz.classroom import work
-from dsviz.classroom.many import grade_folder, notebooks, write_csv
-from dsviz.classroom.report import write_report
+from dsviz.classroom.many import Settings, grade_folder, notebooks
+from dsviz.classroom.outputs import best_grades, tables_of
 from dsviz.grading.lab import Mark, Result
 
-# Stands in for a machine that is too slow to finish a search while the file "slow" exists.
-SLOW_MACHINE = """
-import os
-import dsviz.classroom.nbgrader
-from dsviz.grading.lab import Mark, Result
-
-def grade(submission):
-    is_cut = os.path.exists("slow") and "# busy" in submission.cells["numbers"]
-    mark = Mark("hidden", 3, 3, "passed.", holds=True, _incomplete=is_cut)
-    return Result(submission.lab.slug, (mark,), ("too slow",) * is_cut)
-
-dsviz.classroom.nbgrader.grade = grade
-"""
 BUSY = json.dumps(notebook(SLUG, {"numbers": "pass  # busy"}))
 
 
@@ -38,7 +23,7 @@ def graded(tmp_path, monkeypatch):
     root = tmp_path / "class"
     put(root, {f"ada&co/{NB}": ZERO, "ada&co/second.ipynb": BUSY, f"ben/{NB}": ZERO})
 
-    def run(is_slow=True, thorough=False):
+    def run(is_slow=True, reviewed=()):
         made = []
 
         def grade(submission, at_once):
@@ -48,59 +33,34 @@ def graded(tmp_path, monkeypatch):
             return Result(SLUG, (mark,), ("too slow",) * is_cut)
 
         monkeypatch.setattr(work, "grade", grade)
-        return grade_folder(notebooks(root), root, tmp_path, AtOnce(), thorough=thorough), made
+        settings = Settings(thorough=True, reviewed={row["key"]: row for row in reviewed})
+        return grade_folder(notebooks(root), root, tmp_path, AtOnce(), settings), made
 
     return run
 
 
-@pytest.mark.parametrize("thorough", [False, True])
-def test_the_grade_is_repeated_as_thoroughly_until_it_is_complete(graded, thorough):
-    graded(thorough=thorough)
-    assert graded(thorough=thorough)[1] == [thorough]
-    assert graded(is_slow=False)[1] == [thorough]
+def test_the_grade_is_repeated_until_it_is_complete_or_reviewed(graded):
+    rows = graded()[0]
+    assert graded()[1] == [True]
+    assert graded(reviewed=rows[1:2])[1] == []
+    assert graded(is_slow=False)[1] == [True]
     assert graded()[1] == []
 
 
-def test_the_table_and_the_closed_part_of_the_report_name_the_notebook(graded, tmp_path):
+def test_a_review_is_open_unless_another_notebook_has_every_point(graded):
+    full, cut, _ = graded()[0]
+    for others, is_open in (([], True), ([full | {"points": 9}], True), ([full], False)):
+        assert best_grades([cut, *others])["ada&co", SLUG].needs_review == is_open
+
+
+def test_the_table_and_the_report_name_the_notebook_and_the_lecture_does_not(graded, tmp_path):
     rows = graded()[0]
-    write_csv(rows, tmp_path / "marks.csv")
-    lines = csv.reader((tmp_path / "marks.csv").read_text("utf-8").splitlines())
+    files = {name: text.decode() for name, text in tables_of(recorded(rows), tmp_path).items()}
+    lines = csv.reader(files["marks.csv"].splitlines())
     assert [line[-1] for line in lines] == ["needs_review", "", "review", ""]
-    html = write_report(rows, tmp_path).read_text("utf-8")
-    public, _, private = html.partition('<details class="box private review">')
-    private = private.partition("</details>")[0]
-    assert "ada&" not in public
+    private = files["report.html"].partition("private review")[2].partition("</details>")[0]
+    assert "ada&" not in files["lecture.html"]
     assert ">ben<" not in private
     for text in ("Review 1 grade by hand", "ada&amp;co", "too slow", rows[1]["feedback"]):
         assert text in private
-    assert "private review" not in write_report(graded(False)[0], tmp_path).read_text("utf-8")
-
-
-def test_nbgrader_warns_flags_and_grades_again(tmp_path):
-    command(tmp_path, "dsviz", "classroom", "fall")
-    course = tmp_path / "fall"
-    with open(course / "nbgrader_config.py", "a", encoding="utf-8") as file:
-        file.write(SLOW_MACHINE)
-    command(course, "nbgrader", "generate_assignment", SLUG)
-    put(course / "submitted", {f"ada/{SLUG}/{NB}": BUSY, f"ben/{SLUG}/{NB}": ZERO})
-    (course / "slow").touch()
-    said = command(course, "nbgrader", "autograde", SLUG)
-    assert f"WARNING] Review ada's grade for {SLUG} by hand. too slow" in said
-    assert "Review ben" not in said
-
-    page = course / "feedback" / "ada" / SLUG / "page.html"
-    put(page.parent, {page.name: "feedback"})
-    for is_open in (False, True):
-        with Gradebook(f"sqlite:///{course / 'gradebook.db'}") as book:
-            book.find_submission_notebook(SLUG, SLUG, "ada").flagged = is_open
-            book.db.commit()
-        said = command(course, "nbgrader", "autograde", SLUG)
-        assert ("by hand" in said, page.exists()) == (is_open, not is_open)
-
-    (course / "slow").unlink()
-    for skipped in (1, 2):
-        said = command(course, "nbgrader", "autograde", SLUG)
-        assert (said.count("Skipping existing"), "by hand" in said) == (skipped, False)
-    with Gradebook(f"sqlite:///{course / 'gradebook.db'}") as book:
-        flags = {one.student.id: one.flagged for one in book.notebook_submissions(SLUG, SLUG)}
-    assert flags == {"ada": True, "ben": False}
+    assert b"private review" not in tables_of(recorded(graded(False)[0]), tmp_path)["report.html"]

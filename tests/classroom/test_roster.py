@@ -3,9 +3,9 @@
 import csv
 
 import pytest
+from classroom.importing import fill
 
 from dsviz.classroom import platforms, spreadsheet
-from dsviz.classroom.gradebook import fill
 from dsviz.classroom.platforms import Person, Submitter
 from dsviz.classroom.roster import Roster
 from dsviz.errors import DsvizError
@@ -51,15 +51,11 @@ def on(platform, key, name="", *ids):
 def filled(tmp_path):
     """Fills in a roster; returns its rows, what was said, and whether every grade found a row."""
 
-    def run(content, points, *columns):
-        path, out = tmp_path / "roster.csv", tmp_path / "out.csv"
+    def run(content, points, *columns, **choices):
+        path = tmp_path / "roster.csv"
         path.write_bytes(content if isinstance(content, bytes) else content.encode())
         grades = {who: got if isinstance(got, dict) else {LAB: got} for who, got in points.items()}
-        roster = Roster(path)
-        lines, complete = fill(roster, grades, out, columns)
-        with open(out, encoding="utf-8-sig", newline="") as file:
-            separator = "," if roster.platform else roster.separator
-            return list(csv.reader(file, delimiter=separator)), "\n".join(lines), complete
+        return fill(Roster(path), grades, tmp_path, columns, **choices)
 
     return run
 
@@ -80,13 +76,16 @@ def test_canvas_is_matched_by_its_own_id_and_scaled(filled):
 
 
 def test_a_namesake_with_another_canvas_id_is_someone_else(filled):
-    _, said, complete = filled(CANVAS, {on(platforms.CANVAS, "70000", "byronada"): 7})
-    assert (complete, "byronada_70000: not in the roster" in said) == (False, True)
+    with pytest.raises(DsvizError, match="byronada_70000: not in the roster"):
+        filled(CANVAS, {on(platforms.CANVAS, "70000", "byronada"): 7})
 
 
-def test_a_lab_without_a_column_gets_a_new_one(filled):
-    rows, said, _ = filled(CANVAS, {folder("abyron"): {"10-cqrs": 9}})
-    assert [row[-1] for row in rows[:4]] == ["10-cqrs", "", "10", "9"]
+def test_a_platform_gets_a_new_column_only_on_request(filled, tmp_path):
+    with pytest.raises(DsvizError, match=r"Choose one with --column.*Lab 3"):
+        filled(CANVAS, {folder("abyron"): {"10-cqrs": 9}})
+    _, said, _ = filled(CANVAS, {folder("abyron"): {"10-cqrs": 9}}, "10-cqrs")
+    lines = (tmp_path / "gradebook.csv").read_text("utf-8").splitlines()
+    assert [line.rpartition(",")[2] for line in lines] == ["10-cqrs", "10", "9"]
     assert "in the new column '10-cqrs'" in said
 
 
@@ -94,8 +93,9 @@ def test_grades_in_a_column_that_only_may_be_the_labs_are_not_overwritten(filled
     used = CANVAS.replace("4.50,,90.00", "4.50,11,90.00")
     with pytest.raises(DsvizError, match=f"--column '{LAB}=Lab 3'"):
         filled(used, {folder("abyron"): 5})
-    assert filled(used, {folder("abyron"): 5}, f"{LAB}=Lab 3")[0][3][6] == "10"
-    assert filled(used, {folder("abyron"): 5}, "quiz")[0][3][5:7] == ["2.5", "11"]
+    assert filled(used, {folder("abyron"): 5}, f"{LAB}=Lab 3")[0][3][6] == "11"
+    assert filled(used, {folder("abyron"): 5}, "Lab 3", overwrite=True)[0][3][6] == "10"
+    assert filled(used, {folder("abyron"): 5}, "quiz", overwrite=True)[0][3][5:7] == ["2.5", "11"]
     with pytest.raises(DsvizError, match="has no column 'Exam'"):
         filled(used, {folder("abyron"): 5}, "Exam")
 
@@ -116,10 +116,15 @@ def test_moodles_gradebook_joins_assignments_by_name(filled):
         on(platforms.MOODLE, "6120", "Ada Byron"): {"10-cqrs": 2},
         on(platforms.MOODLE, "417", "Jose Nunez"): {LAB: None},  # 417 is not Ada's ID number
     }
-    rows, said, complete = filled(MOODLE, points)
-    assert [(row[0], *row[4:]) for row in rows[1:]] == [("Ada", "7", "2", "1791000000")]
+    rows, said, complete = filled(
+        MOODLE, points, "10-cqrs=10-cqrs", maxima=[f"{LAB}=100", "10-cqrs=10"]
+    )
+    assert [(row[0], row[4], row[-1]) for row in rows[1:]] == [
+        ("Ada", "70", "2"),
+        ("José", "-", ""),
+    ]
     assert complete
-    assert f"{LAB}: 1 of 2 grades" in said
+    assert f"{LAB}: 1 new grade," in said
 
 
 def test_blackboards_own_download_is_utf16_with_tabs(filled):
@@ -129,7 +134,9 @@ def test_blackboards_own_download_is_utf16_with_tabs(filled):
 
 
 def test_brightspaces_last_column_stays_last(filled):
-    rows, _, _ = filled(BRIGHTSPACE, {on(platforms.BRIGHTSPACE, "51001", "Ada Byron"): 7})
+    rows, _, _ = filled(
+        BRIGHTSPACE, {on(platforms.BRIGHTSPACE, "51001", "Ada Byron"): 7}, LAB, maxima=["10"]
+    )
     assert [row[-2:] for row in rows] == [
         [f"{LAB} Points Grade", "End-of-Line Indicator"],
         ["7", "#"],
@@ -187,12 +194,14 @@ def test_two_submitters_for_one_row_get_no_grade_on_a_guess(filled):
 
 def test_a_namesake_with_another_email_address_is_someone_else(filled):
     other = on(platforms.GRADESCOPE, "s1", "Ben Ito", "ito@example.edu")
-    assert not filled(PLAIN, {other: 8})[2]
+    assert not filled(PLAIN, {other: 8, folder("jn"): 1})[2]
 
 
-def test_a_name_never_becomes_a_formula(filled):
-    rows, _, _ = filled("name,id,bonus\n=cmd|'/c calc'!A1,7,-1.5\n", {folder("7"): 8})
-    assert rows[1] == ["'=cmd|'/c calc'!A1", "7", "-1.5", "8"]
+def test_a_name_never_becomes_a_formula(filled, tmp_path):
+    filled("name,id\n=cmd|'/c calc'!A1,7\n", {folder("7"): 8})
+    assert (tmp_path / "gradebook.csv").read_text("utf-8").splitlines()[
+        1
+    ] == "'=cmd|'/c calc'!A1,7,8"
 
 
 REFUSED = {

@@ -14,10 +14,10 @@ from labtools import notebook
 from dsviz.classroom import packed, students
 from dsviz.classroom.course import secret_in
 from dsviz.classroom.handed_in import by_names_of_labs
-from dsviz.classroom.many import notebooks, task_of
+from dsviz.classroom.many import Settings, notebooks, task_of
 from dsviz.classroom.students import standing_for, submission_at
 from dsviz.classroom.work import Task
-from dsviz.commands.grade import grade_folders
+from dsviz.commands._grade_class import Options, grade_class
 from dsviz.errors import DsvizError
 
 SLUG = "04-quorum"
@@ -45,7 +45,7 @@ def taken(root: Path) -> dict[str, str]:
     """Return what comes of each student: the lab that will be graded, or why there is no mark."""
     found: dict[str, str] = {}
     for student, path in notebooks(root):
-        task, _ = task_of(student, path, root, None)
+        task, _ = task_of(student, path, root, Settings())
         assert student not in found
         found[student] = task.lab if isinstance(task, Task) else task["reason"]
     return found
@@ -115,7 +115,7 @@ def test_a_course_folder_means_what_was_submitted(tmp_path):
 def test_who_has_no_mark_is_named_and_the_status_says_so(tmp_path, capsys):
     (tmp_path / "in" / "ada").mkdir(parents=True)
     put(tmp_path / "in", {"bo/essay.pdf": "%PDF", f"cleo/{SLUG}.zip": b"PK\x03\x04 cut off"})
-    assert grade_folders([tmp_path / "in"], tmp_path / "out", jobs=1) == 1
+    assert grade_class([tmp_path / "in"], Options(tmp_path / "out", jobs=1)) == 1
     said = capsys.readouterr().out
     assert "Not graded yet: ada, bo, cleo." in said
     assert "ada is an empty folder" in said
@@ -127,7 +127,7 @@ def test_who_has_no_mark_is_named_and_the_status_says_so(tmp_path, capsys):
 
 def test_with_one_lab_wanted_who_has_only_others_is_named(tmp_path, capsys):
     put(tmp_path, {"in/ada/18-write-ahead-log/18-write-ahead-log.ipynb": "{}", "in/bo/a.pdf": "x"})
-    assert grade_folders([tmp_path / "in"], tmp_path / "out", jobs=1, lab=SLUG) == 1
+    assert grade_class([tmp_path / "in"], Options(tmp_path / "out", jobs=1, lab=SLUG)) == 1
     assert "Not graded yet: bo, ada." in capsys.readouterr().out
 
 

@@ -8,7 +8,7 @@ from labtools import ROOT
 from marked import solution
 
 from dsviz import Client, Network, Node, Op, Scenario
-from dsviz.classroom.many import task_of
+from dsviz.classroom.many import Settings, task_of
 from dsviz.commands.cli import main
 from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading._search.crash_points import crash_points
@@ -106,7 +106,9 @@ def test_a_thorough_search_begins_with_the_normal_one():
 
 
 def test_a_worker_grades_thoroughly_and_reuses_no_normal_result():
-    (_, key), (task, other) = (task_of("ada", NOTEBOOK, ROOT, None, one) for one in (False, True))
+    (_, key), (task, other) = (
+        task_of("ada", NOTEBOOK, ROOT, Settings(None, one)) for one in (False, True)
+    )
     assert key != other
     assert task.submission().lab._searches[0].runs == 10 * lab_named(SLUG)._searches[0].runs
 

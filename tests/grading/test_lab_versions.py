@@ -15,7 +15,6 @@ from marked import _marked, told
 
 from dsviz import Node
 from dsviz._resume import plan
-from dsviz.classroom.many import results_name
 from dsviz.commands.cli import main
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.lab_versions import VERSION1_NAMES, Version1Error
@@ -184,15 +183,17 @@ def test_the_record_of_version_3_chooses_the_cell_that_passed():
     assert "another idea" in "".join(submitted(made, LABS[FIRST]).code().values())
 
 
-def test_a_result_of_version_1_is_replaced_by_one_with_all_its_fields(tmp_path):
+def test_a_result_of_version_1_is_replaced_by_one_with_all_its_fields(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
     sample = (RELEASED / "result-version1.json").read_bytes()
     before, out = json.loads(sample), tmp_path / "out"
-    path = out / "results" / f"{results_name(before['file'])}.json"
+    path = out / "results" / "ada.json"
     for folder in (path.parent, tmp_path / "in" / "ada"):
         folder.mkdir(parents=True)
     path.write_bytes(sample)
     written(tmp_path / "in" / "ada", notebook(before["lab"], {}))
     assert main(["grade", str(tmp_path / "in"), "--out", str(out), "--jobs", "1"]) == 0
+    [path] = path.parent.iterdir()
     after = json.loads(path.read_bytes())
     assert after["key"] != before["key"]
     for then, now in ((before, after), (before["checks"][0], after["checks"][0])):

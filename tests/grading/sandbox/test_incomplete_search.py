@@ -6,7 +6,8 @@ import pytest
 from labtools import guided_labs
 from marked import solution, told
 
-from dsviz.commands.grade import as_text, summary
+from dsviz.commands._grade_class import summary
+from dsviz.commands.grade import as_text
 from dsviz.grading import run
 from dsviz.grading._search import judging
 from dsviz.grading._search.explorer import long_recipes
@@ -52,7 +53,7 @@ def test_slow_code_keeps_its_points_and_the_instructor_is_told(tmp_path):
     assert found.points == 10, told(found)
     assert "the search for bugs is incomplete" in as_text(found)
     row = {"student": "ada", "status": "marked", "reason": "", **found.to_dict()}
-    assert "Review these grades by hand: ada." in summary([row], tmp_path)
+    assert "Review these grades by hand: ada (" in summary([row], tmp_path)
 
 
 def test_what_a_slow_run_has_recorded_is_judged():
