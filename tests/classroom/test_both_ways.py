@@ -5,9 +5,10 @@ import json
 
 import nbformat
 import pytest
-from classroom.test_nbgrader import command
+from classroom.test_nbgrader import QUICK, command
 from classroom.test_students import put, zipped
 from grading.test_green_means_points import DONE, SLUG, Changed
+from nbgrader.api import Gradebook
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
 SECONDS_EACH = 60  # for one notebook, on a slow machine that runs another test too
@@ -44,12 +45,13 @@ def test_everybody_gets_what_the_notebook_showed(tmp_path):
     for student, name, content in handed_in():
         put(course / "submitted" / student / SLUG, {name: content})
         deserved[student] = 10
+    seconds = SECONDS_EACH * len(deserved)
 
     command(course, "nbgrader", "generate_assignment", SLUG)
-    command(course, "nbgrader", "autograde", SLUG, seconds=SECONDS_EACH * len(deserved))
-    command(course, "nbgrader", "export")
-    assert marks(course / "grades.csv", "student_id", "raw_score") == deserved
+    command(course, "nbgrader", "autograde", SLUG, QUICK, seconds=seconds)
+    with Gradebook(f"sqlite:///{course / 'gradebook.db'}") as book:
+        assert {one.student.id: one.score for one in book.assignment_submissions(SLUG)} == deserved
 
-    options = ("--out", "graded", "--secret", "course.secret")
-    command(course, "dsviz", "grade", "submitted", *options, seconds=SECONDS_EACH * len(deserved))
-    assert marks(course / "graded" / "grades.csv", "student", SLUG) == deserved
+    # The status is 1 because an unchanged copy of the solution needs a review.
+    command(course, "dsviz", "grade", "submitted", "--quick", seconds=seconds, status=1)
+    assert marks(course / "graded" / "preview" / "marks.csv", "student", "points") == deserved
