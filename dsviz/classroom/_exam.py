@@ -148,7 +148,7 @@ def write_exam(exam: Exam, students: Sequence[Student], out: Path, pool: int, ag
     if not 0 <= pool <= MAX_POOL:
         raise DsvizError(f"--pool must be between 0 and {MAX_POOL}")
     # Never replace a file: an earlier exam in this folder may have been given.
-    with new_folder(out, "choose a new folder with --out, or delete that one"):
+    with new_folder(out, "give each exam its own folder with --out"):
         private_folder(out)
         return _write_files(exam, students, out, pool, again)
 

@@ -50,8 +50,8 @@ NEXT = """\
     cd {course}
 {commands}
 
-The last command works without nbgrader. It produces the same grades and feedback pages, and a
-class report. Add --roster FILE to fill the grades into your learning platform's gradebook.
+Without nbgrader, the last command alone is enough. For a learning platform, give it the download
+and the gradebook: python -m dsviz grade submissions.zip --roster roster.csv
 
 Only you can open this folder. Back up course.secret, which you need to repeat a grade or an exam.
 See docs/instructors.md for details."""

@@ -21,6 +21,12 @@ def evidence(submission: Submission, result: Result, student: str) -> dict[str, 
 
     A run is `anonymous` if it quotes neither the student's name nor a line of their code.
     """
+    code = {cell: source for cell, source in submission.code().items() if cell != "given"}
+    own = _words(" ".join(code.values())) - _words(submission.code().get("given", ""))
+    # Canvas runs a name's parts together, and so may the student, in any order.
+    parts = _words(student) - _NOT_NAMES
+    pieces = {part[i : i + 3] for part in parts for i in range(max(len(part) - 2, 1))}
+    telling = parts | {word for word in own if any(piece in word for piece in pieces)}
     runs: dict[str, dict[str, Any]] = {}
     for mark in result.marks:
         if mark.report is None or mark.report.rule is None or mark.trace is None:
@@ -36,12 +42,10 @@ def evidence(submission: Submission, result: Result, student: str) -> dict[str, 
             "events": events,
             "report": mark.report.to_dict(),
             "player": player,
-            "anonymous": not (_exceptions(trace) or _names(said, student)),
+            "anonymous": not _exceptions(trace) and telling.isdisjoint(_words(said)),
         }
-    code = [source for cell, source in submission.code().items() if cell != "given"]
-    return {"code": code, "runs": runs}
+    return {"code": list(code.values()), "runs": runs}
 
 
-def _names(text: str, student: str) -> bool:
-    words = {*re.findall(r"[^\W\d_]{2,}", text.casefold())} - _NOT_NAMES
-    return not words.isdisjoint(re.findall(r"[^\W\d_]{2,}", student.casefold()))
+def _words(text: str) -> set[str]:
+    return {*re.findall(r"[^\W\d_]{2,}", text.casefold())}

@@ -54,6 +54,8 @@ class Filled:
     files: list[str] = field(default_factory=list)  # to import
     #: The instructor's own points for grades that needed a review, by label and lab.
     reviewed: dict[tuple[str, str], float] = field(default_factory=dict)
+    #: The same for other grades. None means that the grader's points count again.
+    by_hand: dict[tuple[str, str], float | None] = field(default_factory=dict)
 
 
 class Gradebook:
@@ -76,7 +78,8 @@ class Gradebook:
             advice = group_advice(self._submitters) if choices.groups is None else ""
             raise DsvizError(
                 f"{roster.path} does not fit these submissions ({self._matches.unmatched[0]}). "
-                f"{advice}{' ' * bool(advice)}To grade without a gradebook, leave out --roster"
+                f"Is it another section's? {advice}{' ' * bool(advice)}"
+                "To grade without a gradebook, leave out --roster"
             )
         self._owners = owners_of(self._matches, labs)
         before = {*roster.head}
@@ -172,22 +175,26 @@ class Gradebook:
             is_by_hand = not (_is_empty(cell) or _same(cell, given.grade) or cell == given.before)
             if is_by_hand or cell.upper() == "EX":
                 imports.correct(key, heading, cell)
+            own = round((as_number(cell, thousands=False) or 0) * most / self._maxima[lab], 2)
             if cell.upper() == "EX":
                 excused.append(name)
             elif needs_review:
                 if is_by_hand:
-                    by_hand = (as_number(cell, thousands=False) or 0) * most / self._maxima[lab]
-                    filled.reviewed[submitter.label, lab] = round(by_hand, 2)
+                    filled.reviewed[submitter.label, lab] = own
             elif _same(cell, grade):
+                filled.by_hand[submitter.label, lab] = None
                 changes[cell, grade].append(name)
                 imports.correct(key, heading, grade)
                 imports.given[key] = Given(heading, grade, cell)
             elif is_by_hand and not self._choices.overwrite:
+                filled.by_hand[submitter.label, lab] = own
                 kept.append(f"{name} keeps {cell} instead of {grade}")
             elif not is_by_hand and given.grade == grade and (file := imports.file_with(key)):
                 waiting[file] += 1
             else:
                 new[place] = grade
+                if is_by_hand:
+                    filled.by_hand[submitter.label, lab] = None
                 changes[cell, grade].append(name)
                 imports.correct(key, heading, grade)
                 imports.given[key] = Given(heading, grade, cell)
@@ -196,7 +203,8 @@ class Gradebook:
         said += f", scaled to {self._maxima[lab]:g} points" * (self._maxima[lab] != most)
         filled.lines += [f"{said}.", *describe_changes(changes)]
         filled.lines += [
-            f"  Not in this roster yet: {counted(count, 'grade')} of an earlier run, in {file}."
+            f"  Not in this roster yet: {counted(count, 'grade')} of an earlier run, in {file}. "
+            "If you have imported that file, do not repeat it: export the gradebook again."
             for file, count in waiting.items()
         ]
         if kept:

@@ -185,6 +185,16 @@ def results_name(student: str, lab: str = "", key: str = "") -> str:
     return "-".join(filter(None, (plain, lab, (key or _key(b"", student))[:12])))
 
 
+def is_set_by_hand(row: Row) -> bool:
+    """Whether the instructor's gradebook has other points than the grader's for this notebook."""
+    return "reviewed" in row or "by_hand" in row
+
+
+def final_points(row: Row) -> float:
+    """Return the points that count: the instructor's, or else the grader's."""
+    return float(row.get("reviewed", row.get("by_hand", row["points"])))
+
+
 def files_of(row: Row) -> list[str]:
     """Return what an output folder may have of a result."""
     name = row["name"]

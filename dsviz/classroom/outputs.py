@@ -13,7 +13,7 @@ from dsviz.classroom._record import Graded, Record
 from dsviz.classroom.gradebook import Grade, Gradebook, Grades
 from dsviz.classroom.gradescope import results_json
 from dsviz.classroom.layout import Entry, overview_names
-from dsviz.classroom.many import Row
+from dsviz.classroom.many import Row, final_points, is_set_by_hand
 from dsviz.classroom.platforms import ANONYMOUS, GRADESCOPE, MOODLE, Submitter
 from dsviz.classroom.report import class_pages
 from dsviz.classroom.roster import Roster
@@ -92,7 +92,10 @@ def fill_gradebook(
     }
     filled = gradebook.fill(grades)
     for row in rows:
-        points = filled.reviewed.get((row["student"], row["lab"]))
+        pair = row["student"], row["lab"]
+        if (by_hand := filled.by_hand.get(pair, row.pop("by_hand", None))) is not None:
+            row["by_hand"] = by_hand
+        points = filled.reviewed.get(pair)
         if points is not None and (row.pop("needs_review", False) or "reviewed" in row):
             row["reviewed"] = points
     files = [f"Gradebook to import: {record.folder / name}" for name in filled.files]
@@ -175,7 +178,7 @@ def _overview(results: Sequence[Graded]) -> list[list[object]]:
     points: dict[tuple[str, str], object] = {
         pair: grade.points for pair, grade in grades.items() if not grade.needs_review
     }
-    points |= {(r["student"], r["lab"]): f"{r['reviewed']:g}" for r in rows if "reviewed" in r}
+    points |= {(r["student"], r["lab"]): f"{final_points(r):g}" for r in rows if is_set_by_hand(r)}
     labs = sorted({lab for (_, lab), grade in grades.items() if grade.points is not None})
     students = dict.fromkeys(row["student"] for row in rows)
     return [

@@ -13,7 +13,7 @@ from typing import Any
 import jinja2
 from nbconvert.filters.markdown_mistune import markdown2html_mistune
 
-from dsviz.classroom.many import Row, evidence_path
+from dsviz.classroom.many import Row, evidence_path, final_points
 from dsviz.classroom.similarity import Group, similar
 from dsviz.content._installation import notebooks_of
 from dsviz.draw.export import PLAYER_STYLES, player_script
@@ -49,7 +49,8 @@ def class_pages(rows: Sequence[Row], out: Path) -> dict[str, bytes]:
 
 
 def _section(slug: str, rows: Mapping[str, Row], out: Path) -> dict[str, Any]:
-    lab, points = all_labs()[slug], [row["points"] for row in rows.values()]
+    lab = all_labs()[slug]
+    points = [min(max(int(final_points(row)), 0), lab.points) for row in rows.values()]
     evidence = {student: _evidence(out, row) for student, row in rows.items()}
     code = {student: one["code"] for student, one in evidence.items()}
     failed = Counter(

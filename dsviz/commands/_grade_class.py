@@ -19,7 +19,7 @@ from dsviz.classroom._record import Graded, Record
 from dsviz.classroom.course import SECRET, secret_in
 from dsviz.classroom.gradebook import Choices, Gradebook
 from dsviz.classroom.layout import Entry, collect
-from dsviz.classroom.many import Row, Settings, executor_of, grade_folder
+from dsviz.classroom.many import Row, Settings, executor_of, grade_folder, is_set_by_hand
 from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import class_folder
 from dsviz.errors import DsvizError
@@ -90,7 +90,7 @@ def grade_class(folders: Sequence[Path], options: Options) -> int:
                 lines.append(f"Created {secret_file.absolute()}. Back it up, and keep it private.")
                 secret = secret_in(secret_file)
             lines.append(f"The hidden seeds come from {secret_file.absolute()}.")
-            reviewed = {one.row["key"]: one.row for one in record.results if "reviewed" in one.row}
+            reviewed = {r.row["key"]: r.row for r in record.results if is_set_by_hand(r.row)}
             settings = Settings(secret, not options.quick, not options.no_sandbox, reviewed)
             work = [(entry.submitter.label, entry.path) for entry in entries]
             with tqdm(total=len(work), unit="notebook", disable=None) as bar:  # only on a terminal
@@ -211,8 +211,8 @@ def summary(rows: Sequence[Row], out: Path) -> str:
         lines.append(f"Not graded yet: {', '.join(ungraded)}.")
     if reviews := _open_reviews(rows):
         lines.append(
-            f"Review these grades by hand: {', '.join(reviews)}. They are in no file to import, "
-            "so enter them in your gradebook."
+            f"Review these grades by hand: {', '.join(reviews)}. They are in no file to import: "
+            "read each reason above, and enter the points that you decide on in your gradebook."
         )
     lines += [
         f"Grades: {out / 'grades.csv'}; details: {out / 'marks.csv'}; "

@@ -81,7 +81,11 @@ def test_the_page_for_the_lecture_has_the_runs_but_no_name_and_no_code(page):
 
 @pytest.mark.parametrize(
     ("line", "has_player"),
-    [("self.log('by Zebulon Quaye')", True), ("self.send(self.name, 'zebulon')", False)],
+    [
+        ("self.log('by Zebulon Quaye')", True),
+        ("self.send(self.name, 'zebulon')", False),
+        ("self.send(self.name, 'zebulon', key='quayezebulon-1')", False),
+    ],
 )
 def test_a_run_that_quotes_its_author_is_not_played_in_the_lecture(line, has_player, tmp_path):
     cells = dict(answers("wrong", SLUG)[0].cells)

@@ -216,7 +216,11 @@ def test_only_overwrite_replaces_a_grade_that_was_set_by_hand(grade, platform):
     platform.export()
     said = grade({f"in/{MIRA}": TWO}, *WEEK, "--column", "Lab 3")[1]
     assert "no new grade to import" in said
+    grade({}, "in")
+    assert overview()[1:] == [["okaformira_4101", "6"]]
+    assert 'aria-label="6 points: 1"' in Path("graded/lecture.html").read_text("utf-8")
     grade({}, *WEEK, "--column", "Lab 3", "--overwrite")
+    assert overview()[1:] == [["okaformira_4101", "2"]]
     platform.upload()
     assert platform.grades == ["4", "", "", ""]
 
