@@ -12,6 +12,7 @@ from pathlib import Path
 
 from tqdm import tqdm
 
+from dsviz._prose import counted
 from dsviz.classroom import outputs
 from dsviz.classroom._matching import people_of
 from dsviz.classroom._question_sheets import write_sheets
@@ -206,7 +207,7 @@ def summary(rows: Sequence[Row], out: Path) -> str:
         lines.append(f"{row['student']:<{width}}  {row['lab']:<24}  {got:>6}  {said}")
     counts = Counter(row["status"] for row in rows)
     told = ", ".join(f"{count} {status}" for status, count in counts.items())
-    lines += ["", f"{len(rows)} notebooks: {told}."]
+    lines += ["", f"{counted(len(rows), 'notebook')}: {told}."]
     if ungraded := _ungraded(rows):
         lines.append(f"Not graded yet: {', '.join(ungraded)}.")
     if reviews := _open_reviews(rows):

@@ -3,7 +3,7 @@
 >>> from dsviz import charts
 >>> charts.history(trace, highlight=verdict)                 # what clients saw
 >>> charts.availability(trace)                               # answered, failed, unknown over time
->>> charts.dashboard(trace, 2_000, 4_000, verdicts=scenario.judge(trace))  # as on duty
+>>> charts.dashboard(trace, 2_000, 4_000)                    # as on duty
 >>> charts.cdf({"R=1": [0.4, 0.9], "R=2": [1.1, 1.7]})       # latencies in ms
 >>> charts.heatmap({(1, 1): 0.5, (1, 2): 0.0})               # a number for each (R, W)
 >>> charts.law([1, 2, 3], {"law": [0.3, 0.6, 0.7]}, {"law": ([1, 2], [0.3, 0.6], lo, hi)})
