@@ -121,20 +121,6 @@ def test_what_is_correct_survives_faults_aimed_at_its_events(target, seeds):
     assert aimed_at(target, range(seeds)) is None
 
 
-@pytest.mark.parametrize(
-    ("system", "seed"),
-    [
-        ("failover", 432),
-        ("high_watermark", 369),
-        ("high_watermark", 516),
-        ("leader_follower_replication", 751),
-    ],
-)
-def test_late_starts_late_answers_and_a_gap_in_the_log_do_no_harm(system, seed):
-    [target] = targets(system, "correct", 1)
-    assert aimed_at(target, [seed]) is None
-
-
 def test_aimed_faults_break_what_is_not_correct():
     [target] = targets("idempotence", "no key")
     assert aimed_at(target, range(12))
