@@ -84,6 +84,8 @@ def _model_of(data: dict[str, Any]) -> Target | None:
     version = data.get("version", 1)
     if version not in (1, VERSION):
         raise DsvizError(f"this run has format version {version!r}; upgrade dsviz to open it")
+    if not data["system"]:
+        raise ValueError("it names no system")
     target = variants_of(data["system"]).get(data["variant"])
     # Version 1 ran other models, some of them under the same names.
     return target if version == VERSION else None
