@@ -38,9 +38,9 @@ def test_an_interrupted_pool_spares_the_callers_other_processes():
     assert survived
 
 
-def test_new_question_sheets_replace_only_the_old_ones(tmp_path):
-    kept = {"keys/ada.json", "printed/ada.html", "sheets/cover.html"}
-    write(tmp_path, {*kept, "keys/ada.html", "sheets/ada.html"})
+def test_the_question_sheets_of_another_section_stay(tmp_path):
+    kept = {"keys/ada.json", "keys/ada.html", "sheets/ada.html", "sheets/cover.html"}
+    write(tmp_path, kept)
     _write_pages([], tmp_path)
     assert files_in(tmp_path) == kept
 

@@ -170,10 +170,10 @@ REBUILT = {
 ELSEWHERE = {
     ("02-checkpointing", "rename"): ("concepts/checkpointing/cluster.py",),
     ("02-checkpointing", "sync"): ("concepts/checkpointing/cluster.py",),
-    ("03-failover", "open"): ("dives/_parts/failover/nodes.py",),
-    ("09-event-sourcing", "confirm"): ("dives/_parts/event_sourcing/nodes.py",),
+    ("03-failover", "open"): ("dives/replicated_database/_monitor.py",),
+    ("09-event-sourcing", "confirm"): ("dives/ordering_service/_event_nodes.py",),
     ("14-topic-partitioning", "metadata"): ("notebooks/course/04-quorum.ipynb",),
-    ("16-consumer-groups", "persist"): ("dives/_parts/consumer_groups/nodes.py",),
+    ("16-consumer-groups", "persist"): ("dives/message_log/_coordinator.py",),
     ("18-write-ahead-log", "group"): ("concepts/write_ahead_log/cluster.py",),
     ("18-write-ahead-log", "redo-point"): ("concepts/write_ahead_log/cluster.py",),
     ("20-database-sharding", "map"): ("concepts/database_sharding/cluster.py",),

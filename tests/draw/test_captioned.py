@@ -39,8 +39,9 @@ def test_the_card_grows_with_a_long_caption():
 
 
 def test_writing_the_generated_caption_gives_the_same_picture():
-    generated = charts.bars(BARS)
-    assert charts.bars(BARS, caption=generated.caption).png() == generated.png()
+    lines = {"lag": [(0, 1), (10, 3)]}
+    generated = charts.series(lines)
+    assert charts.series(lines, caption=generated.caption).png() == generated.png()
 
 
 @pytest.mark.parametrize("caption", ["", " ", 3])

@@ -113,4 +113,4 @@ def test_texts_are_the_same_in_another_process_and_under_another_hash_seed(run):
         for seed in ("1", "2")
     ]
     assert told[0] == told[1]
-    assert b"holds[x] takes 2 values" in told[0]
+    assert b"the history of 3 clients" in told[0]

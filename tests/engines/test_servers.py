@@ -142,6 +142,8 @@ def test_the_doctor_says_which_program_runs_and_warns_about_an_old_one(tmp_path)
         return next(one for one in doctor.check_engines() if one.name == "etcd")
 
     program(tmp_path / "bin/etcd", script("3.4.23"))
+    assert "needs openssl" in line().advice
+    program(tmp_path / "bin/openssl", script(""))
     assert (line().state, line().optional) == ("old", True)
     assert "fixes of version 3.6: update it, or set DSVIZ_ETCD" in line().advice
     path = program(tmp_path / "bin/etcd", script("3.7.10"))

@@ -135,7 +135,8 @@ def test_gradescope_says_that_version_1_is_not_graded(old, tmp_path, capsys):
     path, results = written(tmp_path, old, f"{OLD}.ipynb"), tmp_path / "results.json"
     assert main(["grade", str(path), "--gradescope", str(results), "--lab", OLD]) == 2
     found = json.loads(results.read_bytes())
-    assert (found["output"], found["tests"]) == (f"Not graded: {REASON}.", [])
+    said = f"Not graded: {REASON}. The score of 0 is not a grade."
+    assert (found["output"], found["tests"]) == (said, [])
     assert REASON in capsys.readouterr().err
 
 

@@ -7,7 +7,8 @@ from random import Random
 import pytest
 from lesson_code_support import EditTests, lesson_code, run_cell
 
-from dsviz.concepts.checkpointing import checks, demos, lab, playground, stops
+from dsviz.concepts.checkpointing import checks, demos, playground, stops
+from dsviz.concepts.checkpointing.lab._cluster import cluster
 from dsviz.draw.data import sections_at
 from dsviz.narration import Stop, _locate
 from dsviz.sim.node import Node
@@ -174,7 +175,7 @@ def test_the_lab_shows_what_was_announced():
             self.send("sink", "barrier", n=1, sums={})
             self.send("coord", "saved", n=1)
 
-    scenario = lab.cluster({"Operator": Announcer}, 1, 0)
+    scenario = cluster({"Operator": Announcer}, 1, 0)
     assert at_stops(scenario, [Stop(50, "", "")], "Announced checkpoints") == [
         [["barrier 1"], ["saved 1"]]
     ]

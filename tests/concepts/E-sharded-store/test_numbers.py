@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 from marked import solution
 
-from dsviz.dives.sharded_store import lab
 from dsviz.dives.sharded_store.lab import _cluster, _properties
+from dsviz.dives.sharded_store.lab._situations import STAYS
 from dsviz.grading.lab import lab_named
 from dsviz.grading.source import compiled, executed
 from dsviz.sim.faults import PowerLoss
@@ -30,7 +30,7 @@ def waited(trace, leader, since=0.0):
 
 
 def test_a_write_led_from_a_takes_85_ms_and_65_from_b(classes):
-    calm = replace(lab.STAYS.case(classes, "calm", 1).scenario, sync_ms=DISK_MS).run(1)
+    calm = replace(STAYS.case(classes, "calm", 1).scenario, sync_ms=DISK_MS).run(1)
     assert set(map(round, waited(calm, "a1"))) == {85}
     longer = replace(
         _cluster.cluster("ShardReplica", False, classes, 1, over=4000), sync_ms=DISK_MS
@@ -44,7 +44,7 @@ def test_who_is_told_no_number_is_told_nothing_right(classes):
         def apply(self, request):
             super().apply(request)
 
-    trace = lab.STAYS.case({"ShardReplica": Silent}, "calm", 1).scenario.run(1)
+    trace = STAYS.case({"ShardReplica": Silent}, "calm", 1).scenario.run(1)
     verdict = _properties.counts_are_right(trace)
     assert verdict.status == "violated"
     assert "was told None at" in verdict.sentence
