@@ -6,6 +6,8 @@ and should not fail when a lesson is rewritten. The long runs come from lesson 0
 
 from dataclasses import dataclass, field, replace
 
+from lesson_code_support import lesson_code
+
 from dsviz.check.invariants import NeverDecreases, fresh_reads
 from dsviz.check.linearizability import linearizable
 from dsviz.concepts.quorum import demos, system
@@ -144,7 +146,9 @@ def inversion(repair="off", network="exact"):
 def sloppy_quorum(sloppy=True):
     """Return nine seconds of writes and reads, during six of which k1 reaches only r3."""
     if sloppy:
-        return demos.Store(system.Replica).long_partition(system.SloppyCoordinator())
+        return demos.Store(system.Replica).long_partition(
+            lesson_code("04-quorum", "idea-code", "e3-code").SloppyCoordinator()
+        )
     return replace(demos.Store(Replica).long_partition(Coordinator()), name="strict quorum")
 
 

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 import pytest
+from lesson_code_support import run_cell
 
 from dsviz import Pause
 from dsviz.concepts.consumer_groups import system as groups
@@ -39,7 +40,13 @@ def test_requests_that_a_pause_has_held_up_are_within_the_limit():
     assert checks.within_limit(made.run(1, pauses)).status == "ok"
 
 
-@pytest.mark.parametrize("consumer", [groups.Consumer, groups.StaticConsumer])
+@pytest.mark.parametrize(
+    "consumer",
+    [
+        groups.Consumer,
+        run_cell("16-consumer-groups", "e4-code-static").StaticConsumer,
+    ],
+)
 def test_a_consumer_that_has_left_does_not_time_out(consumer):
     closing = consumer(closes=500, down_ms=60_000, max_poll_interval_ms=2000)
     nodes = dict.fromkeys(("c1", "c2", "c3"), closing) | {"coord": groups.Coordinator()}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 import quorum_runs
+from lesson_code_support import lesson_code
 
 from dsviz import laws, lesson
 from dsviz.check.mission import Mission
@@ -13,7 +14,11 @@ from dsviz.errors import DsvizError
 from dsviz.sim.faults import Crash
 from dsviz.widgets.controls import Playground
 
-SETUP = Setup(demos.Store(system.Replica), {"off": system.Coordinator}, system.SloppyCoordinator)
+SETUP = Setup(
+    demos.Store(system.Replica),
+    {"off": system.Coordinator},
+    lesson_code("04-quorum", "idea-code", "e3-code").SloppyCoordinator,
+)
 
 
 @pytest.fixture(autouse=True)

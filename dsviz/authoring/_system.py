@@ -1,7 +1,7 @@
 """Copies a lesson's code into its concept's ``system.py``, which the hunts and games import.
 
-The notebook is the source. The copy has the classes and functions of the cells tagged ``system``,
-and the imports and assignments that they need.
+The notebook is the source. The copy has those classes and functions of the cells tagged ``system``
+that the package uses, and whatever they need.
 """
 
 from __future__ import annotations
@@ -33,7 +33,21 @@ def path_of(slug: str, root: Path) -> Path:
     return root / "dsviz" / "concepts" / name_of(slug) / "system.py"
 
 
-def module_text(slug: str, cells: Sequence[Any]) -> str:
+def _words_in_users(slug: str, root: Path) -> set[str]:
+    """Return every word in the concept's other files, and in those that import from the copy."""
+    copy = path_of(slug, root)
+    texts = {
+        path: path.read_text(encoding="utf-8")
+        for pattern in ("*/*.py", f"{copy.parent.name}/*/*.py", "*/practice.toml")
+        for path in copy.parents[1].glob(pattern)
+        if path != copy
+    }
+    module = f"{copy.parent.name}.system"
+    users = [text for path, text in texts.items() if copy.parent in path.parents or module in text]
+    return set(re.findall(r"\w+", " ".join(users)))
+
+
+def module_text(slug: str, cells: Sequence[Any], root: Path) -> str:
     """Return the text of ``system.py`` for a lesson's cells."""
     pieces = [
         (text, node)
@@ -44,7 +58,10 @@ def module_text(slug: str, cells: Sequence[Any]) -> str:
     ]
     # Listing everything twice also finds a name that is assigned below the class that uses it.
     needed = needs([text for text, _ in pieces] * 2)[len(pieces) :]
-    roots = {n for n, (_, node) in enumerate(pieces) if isinstance(node, DEFINITIONS)}
+    used = _words_in_users(slug, root)
+    used.update(name for cell in cells for name in re.findall(r"\bsystem\.(\w+)", cell.source))
+    names = [node.name if isinstance(node, DEFINITIONS) else "" for _, node in pieces]
+    roots = {n for n, name in enumerate(names) if name in used}
     kept = [pieces[n] for n in sorted(roots | {m % len(pieces) for n in roots for m in needed[n]})]
     imports = {text for text, node in kept if isinstance(node, ast.Import | ast.ImportFrom)}
     header = f'"""Generated from course/{slug}.ipynb by `make notebooks`. Do not edit."""'
@@ -65,15 +82,16 @@ def _texts(node: ast.stmt, source: str) -> Iterator[str]:
 
 def write(notebook: Path, cells: Sequence[Any]) -> None:
     """Update the copy of a lesson's code. Any other notebook is ignored."""
-    path = path_of(notebook.stem, notebook.resolve().parents[1])
+    root = notebook.resolve().parents[1]
+    path = path_of(notebook.stem, root)
     if path.parent.is_dir() and any(map(is_tagged, cells)):
-        path.write_text(module_text(notebook.stem, cells), encoding="utf-8")
+        path.write_text(module_text(notebook.stem, cells, root), encoding="utf-8")
 
 
 def the_package_has_the_lessons_code(lesson: Lesson) -> Iterator[str]:
     """The concept's ``system.py`` is the code on the page."""
     path = path_of(lesson.slug, Path())
-    if lesson.texts.get(str(path)) != module_text(lesson.slug, lesson.cells):
+    if lesson.texts.get(str(path)) != module_text(lesson.slug, lesson.cells, lesson.root):
         yield f"{path} differs from the notebook: run make notebooks NB=course/{lesson.slug}.ipynb"
 
 

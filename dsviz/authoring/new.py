@@ -85,9 +85,10 @@ def new(slug: str, root: Path = ROOT) -> list[Path]:
             own = {"lesson": slug} if is_lesson else {"lab": slug, "version": VERSION}
             notebook = _notebook(text, own)
             nbformat.write(notebook, path)
-            _system.write(path, notebook.cells)
         else:
             path.write_text(text, encoding="utf-8")
+    lesson = files["lesson.ipynb.txt"]
+    _system.write(lesson, nbformat.read(lesson, as_version=4).cells)
     invalidate_caches()  # the lab may be imported at once
     return list(files.values())
 

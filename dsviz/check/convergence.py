@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from typing import Any
 
 from dsviz.check.invariants import Agree
 from dsviz.check.verdict import Verdict
 from dsviz.trace import Trace
 
-__all__ = ["Converged", "converged_at"]
+__all__ = ["Converged"]
 
 
 @dataclass(frozen=True)
@@ -47,28 +46,3 @@ class Converged:
             if what == "state" and trace.nodes.get(node) == self.role and self.shown in data:
                 return time, f"{node} changed"
         return None
-
-
-def converged_at(trace: Trace, role: str, shown: str) -> float | None:
-    """Return from when on, in ms, all running nodes of a role showed the same; None if they don't.
-
-    0 when they never differed.
-    """
-    holds: dict[str, Any] = {}
-    down: set[str] = set()
-    since: float | None = 0.0
-    for time, _, what, node, _, data, _, _ in trace.rows:
-        if trace.nodes.get(node) != role:
-            continue
-        if what == "state" and shown in data:
-            holds[node] = data[shown]
-        elif what == "crash":
-            down.add(node)
-        elif what == "start":
-            down.discard(node)
-        else:
-            continue
-        live = [value for name, value in holds.items() if name not in down]
-        agree = all(value == live[0] for value in live)
-        since = (time if since is None else since) if agree else None
-    return since

@@ -24,7 +24,7 @@ from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 from dsviz.trace._history import History, Operation
 
-__all__ = ["Budget", "Judged", "judged", "linearizable", "refuting_window"]
+__all__ = ["Budget", "Judged", "judged", "linearizable"]
 
 NAME = "linearizable"
 _USUAL = Budget()
@@ -61,26 +61,6 @@ def linearizable(
     events = _events(history, window.operations) if isinstance(history, Trace) else ()
     sentence = _full(explain(window, model, ops))
     return Verdict(NAME, "violated", sentence, at, events, ids)
-
-
-def refuting_window(
-    history: Judgeable, model: Model | None = None, budget: Budget = _USUAL
-) -> tuple[Operation, ...]:
-    """Return the fewest operations that show that a history is not linearizable.
-
-    In order of invocation; empty when the history is linearizable or undecided. Whatever the
-    object held before the first of them was invoked, and whichever others that overlap them took
-    effect meanwhile, no order explains their results; or the same from the beginning of the
-    history on. None of them can be spared. What exactly "fewest" means, and why leaving out the
-    other operations is sound, is said in `dsviz.check.linearizability_search.window`. Raises
-    DsvizError for an operation that the model does not know.
-    """
-    ops = _operations(history)
-    window = judged(ops, model, budget).window
-    if window is None:
-        return ()
-    originals = {(op.id, op.invoked): op for op in ops}
-    return tuple(originals[op.id, op.invoked] for op in window.operations)
 
 
 @dataclass(frozen=True)

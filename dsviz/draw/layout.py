@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from functools import lru_cache
 from types import ModuleType
 
@@ -80,17 +80,6 @@ def _clients_and_ring(clients: list[str], peers: list[str]) -> dict[str, Positio
     for name, (x, y) in zip(peers, ring, strict=True):
         places[name] = (round(RING_LEFT + (1 - RING_LEFT) * across(x), 4), down(y))
     return places
-
-
-def edges(traces: Iterable[Trace]) -> list[tuple[str, str]]:
-    """Return the pairs of nodes that exchange messages in any of the runs, sorted."""
-    pairs = {
-        (min(row[3], row[4]), max(row[3], row[4]))
-        for trace in traces
-        for row in trace.rows
-        if row[2] in ("deliver", "drop", "flight") and row[3] != row[4]
-    }
-    return sorted(pairs)
 
 
 def _natural(name: str) -> list:

@@ -3,7 +3,7 @@
 import pytest
 from collection_models import log, queue
 
-from dsviz.check.convergence import Converged, converged_at
+from dsviz.check.convergence import Converged
 from dsviz.check.delivery import KINDS, Delivery, messages, operations, shown_by
 from dsviz.check.linearizability import linearizable
 from dsviz.check.linearizability_search.race import Budget
@@ -177,7 +177,6 @@ def copies(*faults):
 
 def test_replicas_that_agree_in_the_end_converge():
     assert Converged("copy", "has", calm=100)(copies()).ok
-    assert converged_at(copies(), "copy", "has") == 51.0
 
 
 def test_replicas_that_differ_when_all_is_quiet_do_not():
@@ -185,7 +184,6 @@ def test_replicas_that_differ_when_all_is_quiet_do_not():
     assert verdict.status == "violated"
     assert "nothing changed in the last 50 ms" in verdict.sentence
     assert len(verdict.events) == 3
-    assert converged_at(copies(Partition("c", at=0)), "copy", "has") is None
 
 
 def test_a_run_that_is_not_quiet_is_undecided():

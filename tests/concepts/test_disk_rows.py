@@ -1,6 +1,7 @@
 """A row that is labeled "disk" shows only what a power loss would leave."""
 
 import pytest
+from lesson_code_support import lesson_code
 
 from dsviz.concepts.database_sharding import demos as sharding_demos
 from dsviz.concepts.database_sharding import system as sharding
@@ -115,7 +116,7 @@ OTHERS = {
         ("app", "Application's disk", lambda files: set(files.get("outbox", ()))),
     ),
     "19-log-based-storage-log": (
-        storage_demos.six_prices(storage.PriceLog()),
+        storage_demos.six_prices(lesson_code("19-log-based-storage", "idea-log").PriceLog()),
         ("s", "On disk, oldest first", _records),
     ),
     "19-log-based-storage-tree": (

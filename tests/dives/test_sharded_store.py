@@ -5,10 +5,10 @@ from itertools import combinations
 from types import SimpleNamespace
 
 import pytest
+from formulas.load_balancing import time_in_system
 from lesson_engines_support import EngineTests
 
 from dsviz.check.random_search.explore import hunt
-from dsviz.concepts.load_balancing.laws import time_in_system
 from dsviz.dives.sharded_store import hunts, runs
 from dsviz.dives.sharded_store.placement import REGIONS, links, place, region, without_majority
 from dsviz.dives.sharded_store.promises import broken, too_few, too_many

@@ -9,7 +9,7 @@ import random
 import pytest
 from draw_support import FAULTS, everything
 
-from dsviz.draw.layout import edges, layout
+from dsviz.draw.layout import layout
 
 EQUALS = [{f"n{i}": "replica" for i in range(1, count + 1)} for count in range(1, 26)]
 MIXED = [
@@ -72,12 +72,6 @@ def test_r2_stands_before_r10():
 def test_faults_never_move_a_node():
     calm, hurt = everything(()).run(1), everything(FAULTS).run(1)
     assert layout(calm.nodes) == layout(hurt.nodes)
-
-
-def test_edges_are_those_of_all_runs():
-    calm = everything(()).run(1)
-    assert edges([calm]) == [("A", "k"), ("k", "r1"), ("k", "r2")]
-    assert edges([]) == []
 
 
 def test_nothing_to_place():

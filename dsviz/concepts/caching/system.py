@@ -107,23 +107,6 @@ class WaitingApp(LeaseApp):
         self.on_read(request)
 
 
-class TimeoutApp(App):
-    def on_start(self):
-        super().on_start()
-        self.deadlines = {}  # by request id
-
-    def after_miss(self, request, msg):
-        self.deadlines[request.id] = self.now + 200
-        super().after_miss(request, msg)
-
-    def after_row(self, request, msg):
-        if self.now <= self.deadlines.pop(request.id):  # otherwise we have given up
-            super().after_row(request, msg)
-
-    def after_busy(self, request, msg):  # the database has refused the query
-        self.reply(request, "fail", reason="busy")
-
-
 class LeaseCache(Cache):
     def on_start(self):
         super().on_start()

@@ -57,24 +57,6 @@ class SyncThenRename(WordCounter):
         self.disk.sync(name)  # on Linux: fsync the directory
 
 
-class Account(cluster.Payer):
-    def on_money(self, msg):
-        self.balance += msg.amount
-
-    def take_snapshot(self):
-        self.recorded = self.balance
-
-
-class MarkerAccount(Account):
-    def take_snapshot(self):
-        super().take_snapshot()
-        self.broadcast(self.peers, "marker")  # ahead of any later payment
-
-    def on_marker(self, msg):
-        if self.recorded is None:
-            self.take_snapshot()
-
-
 class BatchCounter(WordCounter, cluster.LocalInput):
     interval = 10  # records, and so seconds of work, between two checkpoints
 
@@ -89,48 +71,7 @@ class BatchCounter(WordCounter, cluster.LocalInput):
         self.set_timer("work", 1000)
 
 
-class ChandyLamport(Account):
-    def on_start(self):
-        super().on_start()
-        self.recording = set()  # incoming channels whose marker is still to come
-
-    def take_snapshot(self):  # rule 1
-        self.recorded = self.balance
-        self.recording = set(self.peers)
-        self.broadcast(self.peers, "marker")
-
-    def on_marker(self, msg):  # rule 2
-        if self.recorded is None:
-            self.take_snapshot()
-        self.recording.discard(msg.src)
-
-    def on_money(self, msg):  # rule 3
-        self.balance += msg.amount
-        if msg.src in self.recording:
-            self.in_flight.append(msg.amount)
-
-
 class Source(cluster.LogReader):
     def on_trigger(self, msg):  # the coordinator begins checkpoint n
         self.snapshot(msg.n, self.offset)
         self.emit_barrier(msg.n)
-
-
-class Count(cluster.Operator):
-    def process(self, record):
-        self.counts[record.word] = self.counts.get(record.word, 0) + 1
-        self.emit(record.word, self.counts[record.word])
-
-    def handle_barrier(self, channel, n):
-        self.block(channel)  # what follows belongs to the next checkpoint
-        self.arrived.add(channel)
-        if len(self.arrived) == len(self.inputs):
-            self.snapshot(n, dict(self.counts))
-            self.emit_barrier(n)
-            self.arrived.clear()
-            self.unblock_all()
-
-
-class NoAlignment(Count):
-    def block(self, channel):
-        pass  # keep processing the records behind the barrier

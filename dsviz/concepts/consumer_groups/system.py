@@ -3,14 +3,6 @@
 from dsviz.concepts.consumer_groups import cluster
 
 
-class FixedConsumer(cluster.StandaloneProcess):
-    def poll(self):
-        self.fetch()  # the next batch from this biller's share
-
-    def finish(self, offsets):  # the batch has been processed
-        self.send("broker", "commit", offsets=offsets)
-
-
 class Coordinator(cluster.CoordinatorProcess):
     session_timeout_ms = 2500
 
@@ -138,69 +130,12 @@ class CooperativeCoordinator(Coordinator):
         return {p for other, owned in self.members.items() if other != member for p in owned}
 
 
-class SlowConsumer(Consumer):
-    record_ms = 120
-    max_poll_records = 50
-    max_poll_interval_ms = 5000  # Kafka's default is 300,000
-
-
-class SmallerBatches(SlowConsumer):
-    max_poll_records = 40  # 4.8 seconds; leave much more headroom in production
-
-
 class FencedDatabase(cluster.Database):
     def on_write(self, msg):
         if msg.generation < self.newest.get(msg.partition, 0):
             return self.reply(msg, "rejected")
         self.newest[msg.partition] = msg.generation  # store this in the write's transaction
         super().on_write(msg)
-
-
-class Kip848Consumer(Consumer):
-    def rebalance(self):
-        self.owned &= self.assigned
-        self.state = "stable"
-        self.on_timer_heartbeat()  # report at once what it still owns
-
-
-class Kip848Coordinator(CooperativeCoordinator):
-    def rebalance(self):  # no barrier
-        self.generation += 1
-        self.save()
-        self.target = self.run_assignor("sticky")
-
-    def on_heartbeat(self, msg):
-        super().on_heartbeat(msg)
-        if msg.src in self.members:
-            self.members[msg.src] = set(msg.owned)
-            available = self.target[msg.src] - self.owned_by_others(msg.src)
-            if available != set(msg.owned) or self.epochs.get(msg.src) != self.generation:
-                self.send_assignment(msg.src, available)
-
-    def send_assignment(self, member, partitions):
-        self.epochs[member] = self.generation
-        super().send_assignment(member, partitions)
-
-    def on_commit(self, msg):
-        if msg.src in self.members and msg.generation == self.epochs.get(msg.src):
-            self.store_offsets(msg)
-        else:
-            self.reply(msg, "rejected")
-
-
-class StaticConsumer(Consumer):
-    def leave(self):  # without telling the coordinator
-        self.cancel_timer("poll_timeout")
-        self.state, self.owned = "outside", set()
-
-
-class StaticCoordinator(Coordinator):
-    def on_join(self, msg):  # the node's name stands in for group.instance.id
-        restarted = msg.generation == 0 and msg.src in self.members
-        if restarted and not self.rebalancing:
-            self.send_assignment(msg.src, self.members[msg.src])
-        else:
-            super().on_join(msg)
 
 
 class UncheckedCoordinator(Coordinator):

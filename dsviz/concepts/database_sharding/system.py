@@ -131,11 +131,6 @@ class Participant(cluster.AccountShard):
         pass
 
 
-class ImpatientParticipant(Participant):
-    def on_timer_in_doubt(self, tx):
-        self.finish(tx, "abort")
-
-
 class AskingParticipant(Participant):
     def on_timer_in_doubt(self, tx):
         coordinator, _ = self.prepared[tx]
@@ -153,24 +148,3 @@ class ForgetfulRebalancer(Rebalancer):
     def on_timer_look(self):  # polls the map only during a move that it remembers
         if self.moving:
             super().on_timer_look()
-
-
-class VirtualRing(HashRing):
-    vnodes = 16
-
-
-class ScatterRouter(cluster.SearchRouter):
-    placement = VirtualRing
-
-    def on_search(self, msg):  # gather() asks these shards, and puts them in self.waiting
-        self.gather(msg, self.shards, index="local")
-
-    def on_found(self, msg):
-        self.record(msg)  # keeps a match in self.user, and takes the shard out of self.waiting
-        if not self.waiting:
-            self.reply(self.query, "ok", value=self.user)
-
-
-class IndexRouter(ScatterRouter):
-    def on_search(self, msg):
-        self.gather(msg, [self.shard_map.shard_for(msg.key)], index="global")

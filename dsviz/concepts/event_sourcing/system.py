@@ -108,12 +108,6 @@ class UncheckedHandler(Handler):
         super().append(request, None, events)  # append at any version
 
 
-class EmailingProjection(Projection):
-    def handle(self, position, event):
-        super().handle(position, event)
-        self.send("post", "mail", event=position)
-
-
 class Mailer(Subscriber):
     __label__ = "mailer"  # its name in the player
 

@@ -45,27 +45,6 @@ class Replica(Peer):
         return pictures.timestamped(self.data)
 
 
-class MajorityReplica(Replica):  # only the write half of a quorum store
-    shows = ()
-
-    def on_start(self):
-        self.data, self.pending = {}, {}
-
-    def on_write(self, msg):
-        data = {msg.key: (self.timestamp(), self.name, msg.value)}
-        self.pending[msg.id] = msg
-        self.broadcast(self.peers, "copy", data=data, request=msg.id)
-
-    def on_copy(self, msg):
-        self.merge(msg.data)
-        self.reply(msg, "stored", data=msg.data, request=msg.request)
-
-    def on_stored(self, msg):  # one peer and this replica are a majority of three
-        if msg.request in self.pending:
-            self.merge(msg.data)
-            self.answer(self.pending.pop(msg.request))
-
-
 def covers(x, y):
     return all(x.get(replica, 0) >= count for replica, count in y.items())
 
@@ -104,82 +83,6 @@ class SessionReplica(Replica):
             self.on_read(read)
 
 
-class WholeCart(Replica):
-    def on_add(self, msg):
-        self.save(set(self.read("cart")) | {msg.value})
-        self.answer(msg)
-
-    def on_remove(self, msg):
-        self.save(set(self.read("cart")) - {msg.value})
-        self.answer(msg)
-
-    def save(self, items):
-        self.merge({"cart": (self.timestamp(), self.name, tuple(sorted(items)))})
-
-    def read(self, key):
-        return super().read(key) or ()
-
-
-class SiblingReplica(Replica):  # for each key, self.data has a list of (vector, value)
-    def on_write(self, msg):
-        vector = combine({}, *(vector for vector, _ in self.data.get(msg.key, [])))
-        vector[self.name] += 1
-        self.data[msg.key] = [(vector, msg.value)]
-        self.answer(msg)
-
-    def merge(self, data):
-        for key, received in data.items():
-            for vector, value in received:
-                mine = self.data.get(key, [])
-                if not any(covers(other, vector) for other, _ in mine):
-                    concurrent = [version for version in mine if not covers(vector, version[0])]
-                    self.data[key] = [*concurrent, (vector, value)]
-
-    def read(self, key):
-        return sorted(value for _, value in self.data.get(key, []))
-
-    def data_views(self):
-        return pictures.siblings(self.data)
-
-
-class UnionCart(SiblingReplica, WholeCart):
-    def save(self, items):
-        vector = combine({}, *(vector for vector, _ in self.data.get("cart", [])))
-        vector[self.name] += 1
-        self.data["cart"] = [(vector, tuple(sorted(items)))]
-
-    def read(self, key):
-        siblings = super().read(key)
-        return tuple(sorted(set().union(*siblings)))
-
-
-class CrossedOutCart(Replica):
-    def on_start(self):
-        super().on_start()
-        self.added, self.tombstones = set(), set()
-
-    def on_add(self, msg):
-        self.added.add(msg.value)
-        self.answer(msg)
-
-    def on_remove(self, msg):
-        self.tombstones.add(msg.value)
-        self.answer(msg)
-
-    def gossip_to(self, peer):
-        self.send(peer, "state", added=sorted(self.added), tombstones=sorted(self.tombstones))
-
-    def on_state(self, msg):
-        self.added |= set(msg.added)
-        self.tombstones |= set(msg.tombstones)  # the names of the removed items
-
-    def read(self, key):
-        return tuple(sorted(self.added - self.tombstones))
-
-    def data_views(self):
-        return pictures.untagged_cart(self.read("cart"), self.tombstones)
-
-
 class Cart(Replica):
     def on_start(self):
         super().on_start()
@@ -213,23 +116,10 @@ class Cart(Replica):
         return pictures.cart(self.added, self.tombstones)
 
 
-class ExpiringCart(Cart):
-    grace_period = 5000  # ms
-
-    def on_timer_gossip(self):
-        oldest = self.now - self.grace_period
-        self.tombstones = {tag: at for tag, at in self.tombstones.items() if at >= oldest}
-        super().on_timer_gossip()
-
-
 class HybridClockReplica(Replica):
     def timestamp(self):
         highest = max((version[0] for version in self.data.values()), default=0)
         return max(self.now, highest + 1)
-
-
-class PatientCart(ExpiringCart):
-    grace_period = 9000
 
 
 class OrderedReplica(SessionReplica):

@@ -112,22 +112,6 @@ class SynchronousDatabase(LeasedDatabase):
         self.waiting = tuple(write for write in self.waiting if write.value not in msg.values)
 
 
-class PackingDatabase(LeasedDatabase):
-    def on_write(self, msg):
-        super().on_write(msg)
-        if self.state == "leader":  # check the lease
-            self.set_timer("send_list", 10)  # stands for the time between two lines of a program
-
-    def on_timer_send_list(self):
-        packing_list = " and ".join(order for _, order in self.orders)
-        self.send("storage", "write", content=packing_list, token=self.epoch)
-
-    def on_written(self, msg):
-        pass  # ignore the storage's reply
-
-    on_fenced = on_written  # and its refusal, which we add below
-
-
 class Storage(cluster.BaseStorage):
     def on_write(self, msg):
         self.store(msg)  # keeps the content, labeled with the token

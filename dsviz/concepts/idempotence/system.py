@@ -1,6 +1,5 @@
 """Generated from course/05-idempotence.ipynb by `make notebooks`. Do not edit."""
 
-from dsviz import views
 from dsviz.concepts.idempotence import demos
 from dsviz.sim.node import Node
 
@@ -134,17 +133,3 @@ class Checkout(Node):
 class SafeCheckout(Checkout):
     def provider_key(self, msg):
         return f"charge-{msg.key}"
-
-
-class Card(Node):
-    shows = ("limit",)
-
-    def on_start(self):
-        self.limit = 0
-
-    def data_views(self):
-        return views.Table("Settings", {"limit": self.limit})
-
-    def on_set(self, msg):
-        self.limit = msg.value
-        self.reply(msg, "ok")

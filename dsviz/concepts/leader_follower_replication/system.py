@@ -72,33 +72,6 @@ class SemiSyncReplica(Replica):
             self.reply(self.waiting.pop(lsn), "ok", value=lsn)
 
 
-class BusyReplica(SemiSyncReplica):
-    def on_long_query(self, msg):
-        self.set_timer("apply", msg.duration)  # postpone the next apply
-        self.reply(msg, "ok")
-
-
-class CautiousReplica(SemiSyncReplica):
-    def on_start(self):
-        super().on_start()
-        self.commit = self.disk.read("commit", default=0)
-        if not self.is_leader:
-            self.truncate(self.commit)
-
-    def on_stored(self, msg):  # on the leader
-        super().on_stored(msg)
-        self.save_commit()
-        self.reply(msg, "commit", lsn=self.commit)
-
-    def on_commit(self, msg):  # on a follower
-        self.commit = msg.lsn
-        self.save_commit()
-
-    def save_commit(self):
-        self.disk.write("commit", self.commit)
-        self.disk.sync()
-
-
 class EpochReplica(SemiSyncReplica):
     def on_start(self):
         self.compared = False  # keep everything until the leader has answered

@@ -113,14 +113,6 @@ def outage(balancer: Balancer, server: type[Server] = Server, until: float = 105
     return pool("three servers crash", balancer, until, faults, server=server)
 
 
-def four_with_outage(
-    balancer: Balancer, server: type[Server] = Server, until: float = 10_000
-) -> Scenario:
-    """Return four servers at 80% utilization, two of which are down from 1 to 5 s."""
-    faults = _down(("s1", "s2"), 1000, 5000)
-    return _SHOP(pool("two servers crash", balancer, until, faults, size=4, rate=32, server=server))
-
-
 def brief_outage(balancer: Balancer, server: type[Server] = Server) -> Scenario:
     """Return 16 seconds of four servers, two of which are down from 4 to 8 s."""
     faults = _down(("s1", "s2"), 4000, 8000)

@@ -55,18 +55,6 @@ BREAKER = (
     _stop("breaker.half-open", 3127),
     _stop("breaker.open-again", 3200),
 )
-STORM = (
-    _stop("storm.outage", fault(Crash)),
-    _stop("storm.overload", _queues(4500, s3=20, s4=20)),
-    _stop("storm.restart", fault(Restart)),
-    _stop("storm.retry-storm", 9500, given=[shows("s1", queue=80)]),
-)
-BUDGET = (
-    _stop("budget.outage", 4500, unless=[shows("s3", queue=20)]),
-    _stop("budget.recovered", 6000, unless=[shows("s3", queue=20)]),
-    _stop("budget.a-burst", 8500),
-    _stop("budget.draining", 9990),
-)
 SHORTEST_QUEUE = (
     _stop("shortest-queue.spread", _queues(400, s1=1, s2=2, s3=0, s4=1)),
     _stop("shortest-queue.no-wait", _queues(1300, s1=0, s2=1, s3=0, s4=0)),

@@ -53,20 +53,10 @@ class LoadBalancer(Node):
         return pictures.state_of(self)
 
 
-class RoundRobin(LoadBalancer):
-    def choose(self, servers):
-        return servers[self.count % len(servers)]  # count goes up by one with each request
-
-
 class LeastConnections(LoadBalancer):
     def choose(self, servers):
         shuffled = self.random.sample(servers, len(servers))  # break ties at random
         return min(shuffled, key=self.in_flight.get)
-
-
-class RandomChoice(LoadBalancer):
-    def choose(self, servers):
-        return self.random.choice(servers)
 
 
 class TwoChoices(LoadBalancer):
@@ -89,23 +79,6 @@ class Retrying(TwoChoices):
 
     def retry(self, request, failed, retries):
         self.forward(request, [s for s in self.available() if s != failed], retries + 1)
-
-
-def backoff(retries, random):
-    return min(2000, 100 * 2**retries)  # 100, 200, 400, ... ms, capped at 2 s
-
-
-def full_jitter(retries, random):
-    return random.uniform(0, backoff(retries, random))
-
-
-class BackingOff(Retrying):
-    def retry(self, request, failed, retries):
-        delay = full_jitter(retries, self.random)
-        self.set_timer("retry", delay, request=request, failed=failed, retries=retries)
-
-    def on_timer_retry(self, request, failed, retries):
-        super().retry(request, failed, retries)
 
 
 class Budgeted(Retrying):

@@ -1,21 +1,7 @@
 """Generated from course/19-log-based-storage.ipynb by `make notebooks`. Do not edit."""
 
-from dsviz.concepts.log_based_storage.cluster import BaseLog
 from dsviz.concepts.log_based_storage.cluster import Storage
 from dsviz.concepts.log_based_storage.cluster import TOMBSTONE
-
-
-class PriceLog(BaseLog):
-    def on_put(self, msg):
-        self.disk.append("log", (msg.key, msg.value))
-        self.disk.sync("log")  # force it from the operating system's cache to the disk
-        self.reply(msg, "ok")
-
-    def get(self, key):
-        for record in self.newest_first():
-            if record.key == key:
-                return record.value
-        return None
 
 
 class LsmTree(Storage):
@@ -94,71 +80,8 @@ class CarefulTree(PartialTree):
         return any(table.may_contain(key) for table in self.l1 if table not in inputs)
 
 
-RECORD_MB = 16
-
-
-class PacedTree(LsmTree):
-    bandwidth = 80  # MB/s
-    stop_at = 36  # files in L0
-    inputs = None  # of the compaction in progress
-
-    def schedule_compaction(self):
-        if self.l0 and not self.inputs:
-            self.inputs = [self.l0[-1], *self.l1]  # the oldest L0 file, and L1
-            output_mb = RECORD_MB * len(self.merge(self.inputs))
-            self.set_timer("compact", 1000 * output_mb / self.bandwidth)
-
-    def on_timer_compact(self):
-        self.compact(self.inputs)
-        self.inputs = None
-        self.schedule_compaction()
-
-    def on_put(self, msg):
-        if len(self.l0) >= self.stop_at:
-            self.postpone(msg)  # calls on_put again in 100 ms
-        else:
-            super().on_put(msg)
-
-
-class ThrottledTree(PacedTree):
-    next_put = 0  # ms
-
-    def on_put(self, msg):
-        if len(self.l0) >= 20 and self.now < self.next_put:
-            self.postpone(msg)
-        else:
-            self.next_put = self.now + 1000 * RECORD_MB / 4  # admit 4 MB/s
-            super().on_put(msg)
-
-
 class TidyTree(LsmTree):
     def install(self, new, obsolete):
         self.delete_files(obsolete)
         self.save_manifest()
         self.sync_files(new)
-
-
-class GraceTree(LsmTree):
-    grace_ms = 100
-
-    def on_start(self):
-        super().on_start()
-        self.deleted_at = {}  # kept in memory, so a restart begins the period again
-
-    def on_put(self, msg):
-        if msg.value is TOMBSTONE:
-            self.deleted_at[msg.key] = self.now
-        super().on_put(msg)
-
-    def keep_tombstone(self, key, inputs):
-        age = self.now - self.deleted_at.setdefault(key, self.now)
-        return age < self.grace_ms or super().keep_tombstone(key, inputs)
-
-
-class ExpiringTree(LsmTree):
-    retention_ms = 300
-
-    def on_timer_compact(self):  # deletes old files instead of merging them
-        expired = [table for table in self.l0 if self.age(table) > self.retention_ms]
-        self.l0 = [table for table in self.l0 if table not in expired]
-        self.install(new=[], obsolete=[table.name for table in expired])

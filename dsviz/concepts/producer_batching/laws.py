@@ -11,15 +11,6 @@ from collections.abc import Sequence
 from random import Random
 
 
-def batch(rate: float, linger: float) -> float:
-    """Return how many records a batch holds when it is closed by time: 1 + λL.
-
-    The first opens it, and on average λL more come by the time that it leaves. `rate` is that of
-    one producer and one topic partition; records come at random (Poisson).
-    """
-    return 1 + rate * linger / 1000
-
-
 def wire_bytes(sizes: Sequence[int] = (1, 10, 100, 1000)) -> dict[str, float]:
     """Return how many bytes a record takes on the wire, in compressed batches of these sizes.
 

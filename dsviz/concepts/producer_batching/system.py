@@ -44,11 +44,6 @@ class Producer(cluster.BaseProducer):
             self.drain()
 
 
-class HastyApplication(cluster.OutboxApplication):
-    def on_returned(self, msg):
-        self.delete(msg.record)
-
-
 class CarefulApplication(cluster.OutboxApplication):
     def on_callback(self, msg):
         self.delete(*msg.records)

@@ -84,26 +84,3 @@ class Coordinator(Node):
 class RepairingCoordinator(Coordinator):
     def finish_read(self, op):
         self.store(op)  # on_stored answers the client when W replicas have acknowledged
-
-
-class BackgroundRepair(Coordinator):
-    def finish_read(self, op):
-        self.answer(op)
-        self.broadcast(self.replicas, "store", op=None, version=op.version, value=op.value)
-
-
-class SloppyCoordinator(Coordinator):
-    fallbacks = ("h1", "h2")
-
-    def store(self, op):
-        super().store(op)
-        self.set_timer("fallback", 25, request_id=op.request.id)
-
-    def on_timer_fallback(self, request_id):  # runs 25 ms after the write was sent
-        op = self.operations[request_id]
-        if len(op.write_set) < self.W:
-            silent = [replica for replica in self.replicas if replica not in op.write_set]
-            for replica, node in zip(silent, self.fallbacks, strict=False):
-                self.send(
-                    node, "hint", target=replica, op=request_id, version=op.version, value=op.value
-                )

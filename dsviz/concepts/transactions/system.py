@@ -41,11 +41,6 @@ class Withdrawal(Session):
             yield write("balance", rows["balance"] - self.amount)
 
 
-class Inquiry(Session):
-    def transaction(self):
-        yield read("balance")
-
-
 class RepeatableRead(ReadCommitted):
     def snapshot(self, txn):
         return txn.began
@@ -84,13 +79,6 @@ class Serializable(RepeatableRead):
             if arrow_in and arrow_out:
                 raise Abort("serialization failure")
         super().commit(txn)
-
-
-class Booking(Session):
-    def transaction(self):
-        bookings = yield read("booking/")
-        if not bookings:
-            yield write(f"booking/{self.name}", "9:00")
 
 
 class TwoPhaseLocking(ReadCommitted):

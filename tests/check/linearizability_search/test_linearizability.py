@@ -17,7 +17,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from wgl import wgl
 
-from dsviz.check.linearizability import Budget, judged, linearizable, refuting_window
+from dsviz.check.linearizability import Budget, judged, linearizable
 from dsviz.check.linearizability_search.parts import objects
 from dsviz.check.linearizability_search.race import Race
 from dsviz.check.model import Model
@@ -115,6 +115,13 @@ def test_status_moment_and_window_against_brute_force(kind: Kind):
         sizes[len(window)] += 1
     assert sizes.keys() >= {1, 2}
     assert sum(sizes.values()) > 40
+
+
+def refuting_window(history, model=None) -> tuple:
+    """The fewest operations that show a violation, as they are in the history."""
+    window = judged(history, model).window
+    originals = {(op.id, op.invoked): op for op in history}
+    return tuple(originals[op.id, op.invoked] for op in window.operations) if window else ()
 
 
 def possible_until(end: int, certain: list, ops: list, kind: Kind) -> bool:

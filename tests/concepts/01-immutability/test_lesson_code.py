@@ -3,10 +3,11 @@
 from dataclasses import replace
 
 import pytest
+from formulas import immutability as formulas
 from lesson_code_support import EditTests, lesson_code, solved
 
 from dsviz import Crash, hunt
-from dsviz.concepts.immutability import checks, demos, laws, stops
+from dsviz.concepts.immutability import checks, demos, stops
 from dsviz.draw.data import sections_at
 from dsviz.widgets.guide import Guide
 
@@ -83,8 +84,8 @@ def test_the_pin_of_a_crashed_reader_expires(code):
 
 
 def test_the_worked_examples():
-    assert laws.torn_reads(10, 10) == pytest.approx(0.095, abs=0.001)
-    assert laws.versions_kept(10, 2000) == 21
+    assert formulas.torn_reads(10, 10) == pytest.approx(0.095, abs=0.001)
+    assert formulas.versions_kept(10, 2000) == 21
 
 
 class TestEdit(EditTests):

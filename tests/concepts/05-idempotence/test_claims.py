@@ -1,9 +1,10 @@
 """The invariants and the formula that lesson 05 states, on its own classes."""
 
 import pytest
+from formulas import idempotence as formulas
 
 from dsviz import Duplicate
-from dsviz.concepts.idempotence import demos, laws, system
+from dsviz.concepts.idempotence import demos, system
 
 
 @pytest.mark.parametrize(("server", "is_safe"), [("IdempotentServer", True), ("Server", False)])
@@ -23,4 +24,4 @@ def test_the_same_key_gets_the_same_answer(server, different):
 
 
 def test_the_false_positives_of_a_bloom_filter():
-    assert laws.false_positives(10, 7) == pytest.approx(0.0082, abs=1e-4)
+    assert formulas.false_positives(10, 7) == pytest.approx(0.0082, abs=1e-4)

@@ -1,10 +1,11 @@
 """What lesson 05 says about the classes that it defines."""
 
 import pytest
+from formulas import idempotence as formulas
 from lesson_code_support import EditTests, lesson_code, solved
 
 from dsviz import Crash, Loss, hunt
-from dsviz.concepts.idempotence import demos, laws
+from dsviz.concepts.idempotence import demos
 from dsviz.narration import holds
 
 CELLS = ("idea-code", "idea-watch", "e1-fix", "e2-code", "e2-fix", "e3-code", "e3-fix", "e4-code")
@@ -83,5 +84,5 @@ class TestEdit(EditTests):
 
 
 def test_the_figures_in_the_text():
-    assert laws.keys_kept(1000, 24 * 3600 * 1000) == 86.4e6
-    assert laws.keys_kept(1e6, 7 * 24 * 3600 * 1000) == pytest.approx(600e9, rel=0.01)
+    assert formulas.keys_kept(1000, 24 * 3600 * 1000) == 86.4e6
+    assert formulas.keys_kept(1e6, 7 * 24 * 3600 * 1000) == pytest.approx(600e9, rel=0.01)

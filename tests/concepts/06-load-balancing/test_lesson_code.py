@@ -1,11 +1,11 @@
 """What lesson 06 says about the classes that it defines."""
 
 import pytest
+from formulas.load_balancing import time_in_system
 from lesson_code_support import EditTests, lesson_code
 
 from dsviz import laws
 from dsviz.concepts.load_balancing import checks, demos, stops
-from dsviz.concepts.load_balancing.laws import time_in_system
 from dsviz.draw.data import described, sections_at
 from dsviz.widgets.guide import Guide
 
@@ -112,16 +112,6 @@ def test_only_a_budget_or_load_shedding_ends_the_storm(code, seed):
             assert successes == 0
             assert attempts > 200
             assert checks.failed(shop, 12_000) == 100
-
-
-def test_the_queues_in_the_small_storm(code):
-    storm = queues(demos.four_with_outage(code.Retrying), stops.STORM)
-    assert storm[1][2:] == [20, 20]
-    assert storm[3] == pytest.approx([100] * 4, abs=20)
-    budgeted = queues(demos.four_with_outage(code.Budgeted), stops.BUDGET)
-    outage, recovered, burst, later = map(sum, budgeted)
-    assert recovered <= 1 < outage < 10
-    assert later < burst
 
 
 def test_least_connections_shortens_the_same_queues(code):

@@ -3,11 +3,12 @@
 from dataclasses import replace
 
 import pytest
+from formulas import eventual_consistency as formulas
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
 from dsviz import Client, Op, sweep
 from dsviz.concepts._targets import targets
-from dsviz.concepts.eventual_consistency import checks, demos, laws, stops
+from dsviz.concepts.eventual_consistency import checks, demos, stops
 from dsviz.draw.data import sections_at
 from dsviz.errors import DsvizError
 from dsviz.narration import _locate
@@ -176,10 +177,10 @@ def test_the_counter_fails_until_the_exercise_is_solved(code):
 
 
 def test_the_numbers_beside_the_formulas():
-    assert 200 * (laws.gossip_rounds(1000) + 2) < 4000
-    assert laws.stale_reads(1 / 60, 100) < 0.002
-    assert laws.stale_reads(10, 100) == pytest.approx(0.632, abs=0.001)
-    assert laws.gossip_rounds(100) == pytest.approx(11.25, abs=0.01)
+    assert 200 * (formulas.gossip_rounds(1000) + 2) < 4000
+    assert formulas.stale_reads(1 / 60, 100) < 0.002
+    assert formulas.stale_reads(10, 100) == pytest.approx(0.632, abs=0.001)
+    assert formulas.gossip_rounds(100) == pytest.approx(11.25, abs=0.01)
 
 
 def test_a_concurrent_addition_wins(code):

@@ -4,10 +4,11 @@ from random import Random
 from statistics import fmean
 
 import pytest
+from formulas import leader_follower_replication as formulas
 from lesson_code_support import EditTests, lesson_code, solved
 
 from dsviz import hunt
-from dsviz.concepts.leader_follower_replication import _hunts, demos, laws
+from dsviz.concepts.leader_follower_replication import _hunts, demos
 from dsviz.draw.data import sections_at
 from dsviz.sim.faults import Crash, Cut, Restart
 
@@ -77,7 +78,7 @@ def test_law_the_loss_is_rate_times_lag(levels):
     crash = levels[0][0]
     fetched = max(e.time for e in crash.select("deliver", kind="fetch") if e.peer == "f1")
     assert crash.faults[0].at - fetched == pytest.approx(40, abs=1)
-    assert len(demos.lost(crash)) == pytest.approx(laws.lost_at_failover(500, 40), abs=1)
+    assert len(demos.lost(crash)) == pytest.approx(formulas.lost_at_failover(500, 40), abs=1)
 
 
 def test_a_fixed_successor_is_unsafe_and_the_longest_log_is_safe(code):
@@ -120,7 +121,7 @@ def test_law_a_backlog_drains(query):
     backlog = demos.backlog(query)
     assert max(count for _, count in backlog) == pytest.approx(100, abs=5)
     over = [at for at, count in backlog if count > 6][-1]
-    assert over - 2000 == pytest.approx(laws.drain_ms(100, 100, 200), rel=0.1)
+    assert over - 2000 == pytest.approx(formulas.drain_ms(100, 100, 200), rel=0.1)
 
 
 def test_experiment_3_a_log_cut_at_the_commit_point(code):
@@ -148,7 +149,7 @@ def test_law_who_is_waited_for():
     random = Random(0)
     replies = [sorted(random.expovariate(0.1) for _ in range(3)) for _ in range(5000)]
     for count, ms in ((1, 3.3), (2, 8.3)):
-        assert round(laws.waits_for(count, 3, 10), 1) == ms
+        assert round(formulas.waits_for(count, 3, 10), 1) == ms
         assert fmean(times[count - 1] for times in replies) == pytest.approx(ms, rel=0.05)
 
 

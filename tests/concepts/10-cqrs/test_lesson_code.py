@@ -1,10 +1,11 @@
 """What lesson 10 says about the classes that it defines."""
 
 import pytest
+from formulas import cqrs as formulas
 from lesson_code_support import EditTests, lesson_code, solved
 
 from dsviz import hunt
-from dsviz.concepts.cqrs import checks, demos, laws
+from dsviz.concepts.cqrs import checks, demos
 
 CELLS = (
     "idea-code",
@@ -79,10 +80,10 @@ def test_only_the_write_model_prevents_overselling(code):
 
 
 def test_the_figures_in_the_text():
-    assert laws.not_yet_seen(10, 500, 1000) < 0.01
-    assert laws.not_yet_seen(10, 800, 1000) == pytest.approx(0.14, abs=0.005)
-    assert laws.rebuild_s(1e8, 5000, 50_000) / 60 == pytest.approx(37, abs=0.5)
-    assert laws.rebuild_s(2e9, 5000, 50_000) / 3600 == pytest.approx(12.3, abs=0.1)
+    assert formulas.not_yet_seen(10, 500, 1000) < 0.01
+    assert formulas.not_yet_seen(10, 800, 1000) == pytest.approx(0.14, abs=0.005)
+    assert formulas.rebuild_s(1e8, 5000, 50_000) / 60 == pytest.approx(37, abs=0.5)
+    assert formulas.rebuild_s(2e9, 5000, 50_000) / 3600 == pytest.approx(12.3, abs=0.1)
 
 
 class TestEdit(EditTests):

@@ -4,13 +4,14 @@ from dataclasses import replace
 from statistics import mean
 
 import pytest
+from formulas import consensus as formulas
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
 from dsviz import Client, Network, Op, Player, Schedule, hunt
 from dsviz.check.election import one_leader
 from dsviz.check.linearizability import linearizable
 from dsviz.check.measures import stale_between
-from dsviz.concepts.consensus import demos, laws, stops
+from dsviz.concepts.consensus import demos, stops
 from dsviz.draw.data import sections_at
 
 CELLS = (
@@ -207,7 +208,7 @@ def test_prevote_and_check_quorum_fix_one_fault_each(code):
     ("timeout", "heartbeat", "delay", "ms"), [(150, 50, 0.5, 156.5), (200, 25, 5, 242.5)]
 )
 def test_law_of_elections(code, timeout, heartbeat, delay, ms):
-    assert laws.election_ms(timeout, timeout, heartbeat, delay) == ms
+    assert formulas.election_ms(timeout, timeout, heartbeat, delay) == ms
     options = {"election_timeout": (timeout, 2 * timeout), "heartbeat": heartbeat}
     assert mean(demos._failovers(code.Raft, delay, 100, **options)) == pytest.approx(ms, rel=0.05)
 

@@ -1,9 +1,10 @@
 """What lesson 13 says about the classes that it defines."""
 
 import pytest
+from formulas import producer_batching as formulas
 from lesson_code_support import EditTests, lesson_code, solved
 
-from dsviz.concepts.producer_batching import cluster, demos, laws, stops
+from dsviz.concepts.producer_batching import cluster, demos, stops
 from dsviz.draw.data import sections_at
 from dsviz.sim.faults import Duplicate
 from dsviz.widgets.guide import Guide
@@ -141,7 +142,7 @@ def test_the_numbers_of_the_experiments(code):
     )
     eager, lingering, late = (sum(demos.latency_parts(one.run(1)).values()) for one in crowds)
     assert 5 < lingering < 6 < late < 40 < eager
-    assert laws.batch(150, 5) == 1.75
+    assert formulas.batch(150, 5) == 1.75
     retried = demos.backlog(code.Producer(batch_size=10), cluster.Broker).run(1)
     assert [batch for _, batch in demos.appended(retried)[7:12]] == [8, 9, 10, 11, 7]
 

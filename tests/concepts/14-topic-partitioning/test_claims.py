@@ -5,6 +5,7 @@ from random import Random
 from statistics import fmean
 
 import pytest
+from formulas import topic_partitioning as formulas
 
 from dsviz.concepts._targets import targets
 from dsviz.concepts.topic_partitioning import laws
@@ -27,9 +28,9 @@ def test_the_share_of_keys_that_move():
     expected = {(6, 8): 75, (4, 5): 80, (12, 13): 92.3, (12, 18): 66.7, (8, 16): 50, (6, 12): 50}
     keys = [f"user-{number}" for number in range(20_000)]
     for (before, after), percent in expected.items():
-        assert 100 * laws.moved(before, after) == pytest.approx(percent, abs=0.05)
+        assert 100 * formulas.moved(before, after) == pytest.approx(percent, abs=0.05)
         moved = sum(java(key, before) != java(key, after) for key in keys)
-        assert moved / len(keys) == pytest.approx(laws.moved(before, after), abs=0.01)
+        assert moved / len(keys) == pytest.approx(formulas.moved(before, after), abs=0.01)
 
 
 def test_no_topic_is_faster_than_its_hottest_key_lets_it_be():

@@ -6,9 +6,9 @@ import json
 from pathlib import Path
 
 import pytest
+from formulas import consumer_groups as formulas
 from labtools import ROOT, answers
 
-from dsviz import laws
 from dsviz.concepts.consumer_groups.lab import _situations as cases
 from dsviz.concepts.consumer_groups.lab._cluster import (
     HEARTBEAT,
@@ -70,7 +70,7 @@ def test_feedback_on_the_break_even(answer, remark):
 
 
 def test_the_cooperative_cost_is_that_of_the_formula():
-    silence = laws.restart_silence(24, 6, 0.5, 3)
+    silence = formulas.restart_silence(24, 6, 0.5, 3)
     question = LAB.questions[0].items[0]
     assert question.problem(silence["cooperative"]) is None
     assert "the eager cost" in question.problem(silence["eager"])
@@ -78,7 +78,7 @@ def test_the_cooperative_cost_is_that_of_the_formula():
 
 
 def test_static_ids_break_even_where_the_question_says():
-    silence = laws.restart_silence(24, 6, 0.5, 1.0)
+    silence = formulas.restart_silence(24, 6, 0.5, 1.0)
     assert silence["static"] == silence["cooperative"]
 
 

@@ -4,8 +4,8 @@ import json
 from pathlib import Path
 
 import pytest
+from formulas import write_ahead_log as formulas
 
-from dsviz import laws
 from dsviz.grading.lab import lab_named
 
 LAB = lab_named("18-write-ahead-log")
@@ -46,7 +46,7 @@ def test_feedback_on_the_latency(answer, remark):
 
 
 def test_the_answers_are_those_of_the_formula_to_within_five_percent():
-    law = laws.group_commit(3000, 4)
+    law = formulas.group_commit(3000, 4)
     for question, right in zip(LAB.questions[0].items, (law.batch, law.mean), strict=True):
         accepted = [
             question.problem(right * share) is None for share in (0.949, 0.951, 1.049, 1.051)

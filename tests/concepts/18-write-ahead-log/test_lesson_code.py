@@ -1,9 +1,9 @@
 """What lesson 18 says about the classes that it defines."""
 
 import pytest
+from formulas import write_ahead_log as formulas
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
-from dsviz import laws
 from dsviz.concepts.write_ahead_log import audit, demos, stops
 from dsviz.concepts.write_ahead_log.format import (
     PAGE,
@@ -184,7 +184,7 @@ def test_the_checks_are_undecided_without_a_restart(code):
 
 def test_group_commit_follows_the_formula():
     for rate, latency in run_cell(SLUG, "law-plot").points:
-        assert latency == pytest.approx(laws.group_commit(rate, 5).mean, abs=0.15)
+        assert latency == pytest.approx(formulas.group_commit(rate, 5).mean, abs=0.15)
     each = run_cell(SLUG, "idea-sync-each").SyncEachDatabase()
     assert demos.throughput(demos.random_load(each, 1000)) == pytest.approx(200, abs=2)
     assert round(demos.throughput(run_cell(SLUG, "e1-fix").grouped)) == 997
@@ -201,20 +201,14 @@ class TestEdit(EditTests):
 
 
 def test_the_laws_of_a_commit_delay_and_of_separate_syncs():
-    assert laws.group_commit(1000, 5, delay_ms=2) == pytest.approx((7.0, 8.5, 11.93), rel=0.01)
-    assert (laws.sync_each(150, 5), laws.sync_each(200, 5)) == (12.5, float("inf"))
+    assert formulas.group_commit(1000, 5, delay_ms=2) == pytest.approx((7.0, 8.5, 11.93), rel=0.01)
+    assert (formulas.sync_each(150, 5), formulas.sync_each(200, 5)) == (12.5, float("inf"))
 
 
 def test_full_page_images_cost_less_the_more_often_a_page_is_changed():
-    factors = [laws.full_page_factor(10**k) for k in (4, 5, 6)]
+    factors = [formulas.full_page_factor(10**k) for k in (4, 5, 6)]
     assert factors == pytest.approx([79, 53, 9.2], rel=0.01)
-    assert laws.redo_seconds(4.8e9, 80e6) == 60
-
-
-def test_laws_refuse_nonsense():
-    for wrong in ({"rate": 0, "fsync_ms": 5}, {"rate": 10, "fsync_ms": -1}):
-        with pytest.raises(laws.DsvizError, match="must be more than 0"):
-            laws.group_commit(**wrong)
+    assert formulas.redo_seconds(4.8e9, 80e6) == 60
 
 
 # Bytes ------------------------------------------------------------------------------------------

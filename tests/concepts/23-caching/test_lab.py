@@ -4,9 +4,9 @@ All that holds for every lab is in test_labs.py.
 """
 
 import pytest
+from formulas import caching as formulas
 from labtools import ROOT
 
-from dsviz.concepts.caching import laws
 from dsviz.concepts.caching.lab import _properties as properties
 from dsviz.grading.lab import lab_named
 from dsviz.grading.run import judged
@@ -20,10 +20,14 @@ QUESTIONS = {item.name: item for item in LAB.questions[0].items}
 @pytest.mark.parametrize(
     ("question", "answer", "remark"),
     [
-        ("queries per second", laws.database_load(5000, 0) + laws.database_load(35000, 0.99), None),
+        (
+            "queries per second",
+            formulas.database_load(5000, 0) + formulas.database_load(35000, 0.99),
+            None,
+        ),
         ("queries per second", 5000, "the other seven servers"),
         ("queries per second", 5400, "counted twice"),
-        ("waiting readers", laws.stampede_size(3000, 200 + 30), None),
+        ("waiting readers", formulas.stampede_size(3000, 200 + 30), None),
         ("waiting readers", 600, "while the next lease holder loads"),
         ("waiting readers", 90, "until the lease has expired"),
         ("waiting readers", None, "not yet answered"),

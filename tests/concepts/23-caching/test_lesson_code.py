@@ -3,11 +3,12 @@
 from dataclasses import replace
 
 import pytest
+from formulas import caching as formulas
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
 from dsviz import Crash, hunt
 from dsviz.concepts._targets import targets
-from dsviz.concepts.caching import checks, demos, laws
+from dsviz.concepts.caching import checks, demos
 
 CORE = ("idea-stores", "idea-watch", "e1-setup", "e1-fix", "e1-leased", "e2-setup", "e2-fix")
 RESTART = ("e3-code", "e3-fix")
@@ -45,7 +46,7 @@ def test_a_stampede_is_the_rate_times_the_refill_time(code):
     plain, coalesced = code.hot.run(1), code.coalesced.run(1)
     refill_ms = arrivals(plain, "set")[1] - (arrivals(plain, "miss")[1] - demos.WIRE)
     assert refill_ms == 70
-    assert checks.queries(plain, since=1000) == laws.stampede_size(200, refill_ms) == 14
+    assert checks.queries(plain, since=1000) == formulas.stampede_size(200, refill_ms) == 14
     assert checks.queries(coalesced, since=1000) == 1
     assert set(prices(coalesced)) == {"$10"}
 
@@ -107,9 +108,9 @@ def test_a_hunt_finds_stale_reads_only_without_leases():
 
 
 def test_the_figures_in_the_text():
-    loads = [laws.database_load(50_000, ratio) for ratio in (0.99, 0.98, 0.96, 0.95, 0.9, 0)]
+    loads = [formulas.database_load(50_000, ratio) for ratio in (0.99, 0.98, 0.96, 0.95, 0.9, 0)]
     assert loads == pytest.approx([500, 1000, 2000, 2500, 5000, 50_000])
-    assert laws.stampede_size(10_000, 1000) == 10_000
+    assert formulas.stampede_size(10_000, 1000) == 10_000
 
 
 class TestEdit(EditTests):

@@ -4,6 +4,7 @@ import random
 
 import pytest
 import quorum_runs
+from formulas import consumer_groups, quorum
 from quorum_runs import inversion
 
 from dsviz import laws
@@ -19,7 +20,7 @@ from dsviz.trace import Trace
 from dsviz.trace._history import History
 from pictures import THEMES, check, words
 
-CELLS = {(r, w): laws.miss_probability(3, r, w) for r in (1, 2, 3) for w in (1, 2, 3)}
+CELLS = {(r, w): quorum.miss_probability(3, r, w) for r in (1, 2, 3) for w in (1, 2, 3)}
 
 
 @pytest.fixture(scope="module")
@@ -120,7 +121,7 @@ def test_cdf_of_few_of_zeros_and_on_a_linear_axis():
 
 def test_cdf_of_the_production_latencies():
     samples = {
-        f"R={r}": laws.wars(WARS["lnkd-disk"], 3, r, 1, trials=1000).reads for r in (1, 2, 3)
+        f"R={r}": quorum.wars(WARS["lnkd-disk"], 3, r, 1, trials=1000).reads for r in (1, 2, 3)
     }
     check(charts.cdf(samples))
 
@@ -129,7 +130,7 @@ def test_cdf_of_the_production_latencies():
 @pytest.mark.parametrize("size", [3, 5, 7])
 def test_heatmap(theme, size):
     sides = range(1, size + 1)
-    values = {(r, w): laws.miss_probability(size, r, w) for r in sides for w in sides}
+    values = {(r, w): quorum.miss_probability(size, r, w) for r in sides for w in sides}
     picture = charts.heatmap(values, theme=theme)
     check(picture)
     assert f"R + W = N + 1 = {size + 1}: smallest overlapping quorums" in words(picture)
@@ -164,7 +165,7 @@ def test_numbers_in_cells_can_be_read(theme):
 @THEMES
 def test_law(theme):
     x = list(range(1, 11))
-    theory = {f"W = {w}": [laws.within_k_versions(3, 1, w, k) for k in x] for w in (1, 2)}
+    theory = {f"W = {w}": [quorum.within_k_versions(3, 1, w, k) for k in x] for w in (1, 2)}
     simulated = {}
     for name, ys in theory.items():
         intervals = [wilson(round(400 * y), 400) for y in ys[:6]]
@@ -185,7 +186,7 @@ def test_law(theme):
 
 def test_law_counts_in_whole_members():
     members = list(range(1, 15))
-    law = {"law": [laws.useful_parallelism(12, n) for n in members]}
+    law = {"law": [consumer_groups.useful_parallelism(12, n) for n in members]}
     shown = words(charts.law(members, law, x_label="members", shares=False))
     assert set(map(str, members)) <= set(shown)
     assert "2.5" not in shown

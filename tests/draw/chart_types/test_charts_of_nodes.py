@@ -98,13 +98,12 @@ def test_gantt_of_one_owner_and_of_nonsense():
 
 
 @THEMES
-def test_gantt_with_epochs_and_marks(theme):
+def test_gantt_with_marks(theme):
     rows = {"p0": [(0, 40, "c1"), (30, 90, "c2")], "p1": [(10, 100, "c1")]}
-    ribbon = ("generation", [(0, 30, "1"), (30, 100, "2")])
     marks = {12.0: "c1 pauses", 13.0: "c1 wakes"}
-    picture = charts.gantt(rows, 100, ribbon=ribbon, marks=marks, theme=theme)
+    picture = charts.gantt(rows, 100, marks=marks, theme=theme)
     check(picture)
-    assert {"generation", "1", "2", "c1 pauses", "c1 wakes"} <= set(words(picture))
+    assert {"c1 pauses", "c1 wakes"} <= set(words(picture))
     assert picture.caption == (
         "The chart shows the owners of 2 rows over time: c1 and c2. There is no owner for a "
         "total of 20 ms, and two owners overlap for 10 ms."

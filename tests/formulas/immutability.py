@@ -1,4 +1,4 @@
-"""The laws of lesson 01, in ms: torn reads, versions kept, names of content."""
+"""The formulas of lesson 01, in ms: torn reads, versions kept, names of content."""
 
 from __future__ import annotations
 

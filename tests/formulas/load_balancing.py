@@ -1,4 +1,4 @@
-"""The laws of lesson 06."""
+"""The formulas of lesson 06."""
 
 from __future__ import annotations
 

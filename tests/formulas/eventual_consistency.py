@@ -1,4 +1,4 @@
-"""The laws of lesson 07, in ms: how long a write needs to reach all, and how old a read is."""
+"""The formulas of lesson 07, in ms: how long a write needs to reach all, and how old a read is."""
 
 from __future__ import annotations
 

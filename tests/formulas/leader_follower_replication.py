@@ -1,4 +1,4 @@
-"""The laws of lesson 08, in ms: what is lost with the leader, who is waited for, how lag drains."""
+"""The formulas of lesson 08, in ms: lost writes, waiting for followers, and draining a lag."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The laws of lesson 11, in ms: how long an election takes, and how long a commit does."""
+"""The formulas of lesson 11, in ms: how long an election takes, and how long a commit does."""
 
 from __future__ import annotations
 

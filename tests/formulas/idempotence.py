@@ -1,4 +1,4 @@
-"""The laws of lesson 05: how many keys there are to remember."""
+"""The formulas of lesson 05: how many keys there are to remember."""
 
 from __future__ import annotations
 

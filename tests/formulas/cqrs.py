@@ -1,4 +1,4 @@
-"""The laws of lesson 10, with rates by the second: how old a view is, and what that costs."""
+"""The formulas of lesson 10: how old a view is, and what that costs. Rates are per second."""
 
 from __future__ import annotations
 

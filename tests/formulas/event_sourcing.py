@@ -1,4 +1,4 @@
-"""The laws of lesson 09: how often a decision comes too late, and how often to keep a snapshot."""
+"""The formulas of lesson 09: how often a decision conflicts, and when to take a snapshot."""
 
 from __future__ import annotations
 

@@ -1,0 +1,1 @@
+"""Closed forms with which the tests compare simulations and the answers to questions."""
