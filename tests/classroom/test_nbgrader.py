@@ -13,7 +13,7 @@ import pytest
 from labtools import ROOT, notebook, released_lab, written
 from nbgrader.api import Gradebook
 
-from dsviz.classroom.many import grade_folder, local, notebooks
+from dsviz.classroom.many import Settings, grade_folder, local, notebooks
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import read_submission
@@ -101,7 +101,7 @@ def test_from_an_empty_folder_to_exported_marks(tmp_path):
     # The other way gives the same marks; only there dan's counts for the lab that it says it is.
     with local(1) as executor:
         root = course / "submitted"
-        rows = grade_folder(notebooks(root), root, course / "graded", executor, secret)
+        rows = grade_folder(notebooks(root), root, course / "graded", executor, Settings(secret))
     assert {r["student"]: r["points"] for r in rows if r["lab"] == SLUG} == {
         student: points for student, points in deserved.items() if student != "dan"
     }
