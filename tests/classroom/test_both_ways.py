@@ -36,7 +36,7 @@ def base_class_in_a_cell_further_down(lab):
 
 
 def import_in_the_first_cell(lab):
-    lab.write("set-up", lab.source("set-up") + "\nfrom typing import final")
+    lab.write("set-up", "".join(lab.source("set-up")) + "\nfrom typing import final")
     lab.write("store", "@final\n" + lab.source("store"))
 
 
