@@ -93,7 +93,11 @@ def handed_in():
     yield "zipped", "lab.zip", zipped({f"{SLUG}.ipynb": text, f"__MACOSX/._{SLUG}.ipynb": "\0"})
     del made["metadata"]["dsviz"]
     yield "without_metadata", "mine.ipynb", json.dumps(made)
-    yield "format_3", "old.ipynb", json.dumps(nbformat.v4.downgrade(nbformat.from_dict(made)))
+    yield (
+        "format_3",
+        "old.ipynb",
+        json.dumps(nbformat.v4.downgrade(nbformat.v4.reads(json.dumps(made)))),
+    )
 
 
 def marks(path, student, points):
