@@ -21,7 +21,9 @@ _FAULTS = (
 _HOME = {
     **dict.fromkeys(_FAULTS, "dsviz.sim.faults"),
     "Schedule": "dsviz.check.random_search.chaos",
+    "DEFAULT_FAULTS": "dsviz.check.explorer.allowed",
     "Verdict": "dsviz.check.verdict",
+    "any_workload": "dsviz.check.verdict",
     "Playground": "dsviz.widgets.controls",
     "Client": "dsviz.sim.node",
     "Network": "dsviz.sim.network",

@@ -16,6 +16,8 @@ from typing import NamedTuple, TextIO
 
 from dsviz.errors import DsvizError
 
+MAX_BYTES = 500_000_000  # a trace of three million events
+
 
 class Decoded(NamedTuple):
     """A file's text. Unless it `is_unicode`, its accented letters may be the wrong ones."""
@@ -33,12 +35,16 @@ def progress_stream() -> TextIO:
     return sys.stdout if in_notebook else sys.stderr
 
 
-def read_text(path: Path) -> str:
+def read_text(path: Path, limit: int = MAX_BYTES) -> str:
     """Return the text of a file. Raises DsvizError, with its name, when it cannot be read."""
     try:
-        data = path.read_bytes()
+        with path.open("rb") as file:
+            size = os.fstat(file.fileno()).st_size  # a pipe or a device has none
+            data = b"" if size > limit else file.read(limit + 1)
     except OSError as error:
         raise DsvizError(f"{path} cannot be read: {error.strerror}") from None
+    if max(size, len(data)) > limit:
+        raise DsvizError(f"{path} is larger than the limit of {limit // 10**6} MB; check the path")
     try:
         return decoded(data).text
     except DsvizError as error:

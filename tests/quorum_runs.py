@@ -6,8 +6,6 @@ and should not fail when a lesson is rewritten. The long runs come from lesson 0
 
 from dataclasses import dataclass, field, replace
 
-from lesson_code_support import lesson_code
-
 from dsviz.check.invariants import NeverDecreases, fresh_reads
 from dsviz.check.linearizability import linearizable
 from dsviz.concepts.quorum import demos, system
@@ -146,9 +144,7 @@ def inversion(repair="off", network="exact"):
 def sloppy_quorum(sloppy=True):
     """Return nine seconds of writes and reads, during six of which k1 reaches only r3."""
     if sloppy:
-        return demos.Store(system.Replica).long_partition(
-            lesson_code("04-quorum", "idea-code", "e3-code").SloppyCoordinator()
-        )
+        return demos.Store(system.Replica).long_partition(SloppyCoordinator())
     return replace(demos.Store(Replica).long_partition(Coordinator()), name="strict quorum")
 
 
@@ -158,3 +154,22 @@ def staleness(trials, N=3, R=1, W=1):
     return demos.Store(system.Replica).trials(
         system.Coordinator(replicas=replicas, R=R, W=W), trials
     )
+
+
+class SloppyCoordinator(system.Coordinator):
+    """Sends hints to other nodes for the replicas that stay silent."""
+
+    fallbacks = ("h1", "h2")
+
+    def store(self, op):
+        super().store(op)
+        self.set_timer("fallback", 25, request_id=op.request.id)
+
+    def on_timer_fallback(self, request_id):
+        op = self.operations[request_id]
+        if len(op.write_set) < self.W:
+            silent = [replica for replica in self.replicas if replica not in op.write_set]
+            for replica, node in zip(silent, self.fallbacks, strict=False):
+                self.send(
+                    node, "hint", target=replica, op=request_id, version=op.version, value=op.value
+                )

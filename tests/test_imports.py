@@ -65,7 +65,10 @@ ROOF = {
 # The one place each where a lower part reaches up, and why.
 EXCEPTIONS: dict[tuple[str, str], str] = {
     # Judges read traces and nothing else. A search *makes* runs, so it stands on the simulator.
-    ("dsviz.check.random_search.chaos", "sim"): "makes up faults",
+    ("dsviz.check.random_search", "sim"): "makes up faults, and runs them",
+    ("dsviz.check.explorer", "sim"): "aims faults at what the nodes do",
+    ("dsviz.sim.scenario", "check"): "judges a handler's exception, which is a check of every run",
+    ("dsviz.check.exhaustive.exhaust", "sim"): "accepts other libraries' integers",
     ("dsviz.check.exhaustive.counterexample", "sim"): "the crashes on the way are faults that play",
     ("dsviz.check.exhaustive.search", "sim"): "shows nodes to invariants",
     ("dsviz.check.exhaustive.steps", "sim"): "knows clients from other nodes",
@@ -143,7 +146,8 @@ def allowed(part: str, module: str, name: str) -> bool:
         return part in ("commands", "__main__", "doctor")
     if target == "dives" and module.startswith("dsviz.concepts."):
         return False
-    if part in ROOF or target == part or (module, target) in EXCEPTIONS:
+    places = (module, module.rpartition(".")[0])
+    if part in ROOF or target == part or any((one, target) in EXCEPTIONS for one in places):
         return True
     if part not in MAY_IMPORT:
         return False
@@ -244,8 +248,9 @@ def test_every_part_has_its_place():
 
 def test_no_exception_has_gone_stale():
     used = {
-        (module, part_of(name))
+        (place, part_of(name))
         for module, path in modules()
+        for place in (module, module.rpartition(".")[0])
         for _, name in imported(path.read_text("utf-8"), module, path.name == "__init__.py")
         if name.startswith("dsviz")
     }

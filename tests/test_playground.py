@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 import quorum_runs
-from lesson_code_support import lesson_code
+from quorum_runs import SloppyCoordinator
 
 from dsviz import laws, lesson
 from dsviz.check.mission import Mission
@@ -17,7 +17,7 @@ from dsviz.widgets.controls import Playground
 SETUP = Setup(
     demos.Store(system.Replica),
     {"off": system.Coordinator},
-    lesson_code("04-quorum", "idea-code", "e3-code").SloppyCoordinator,
+    SloppyCoordinator,
 )
 
 

@@ -217,7 +217,7 @@ class WhatIf:
         """Return whether a variation of this run violates a check, by the same rules."""
         status = self.check(number, trace).status
         return status == "violated" or (
-            status == "undecided" and bool(self._earlier_damage(number, trace))
+            status == "undecided" and self._earlier_damage(number, trace) is not None
         )
 
     def _judge(self, number: int) -> Any:
@@ -225,7 +225,8 @@ class WhatIf:
         if self.is_outside_the_model and verdict.ok and not self.check(number, self.baseline).ok:
             verdict = _undecided(verdict, "The check may have been misled by a corrupted message.")
         if verdict.status == "undecided":
-            return self._earlier_damage(number, self.trace) or verdict
+            damage = self._earlier_damage(number, self.trace)
+            return verdict if damage is None else damage
         return verdict
 
     def _earlier_damage(self, number: int, trace: Trace) -> Verdict | None:

@@ -12,11 +12,10 @@ from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError, listed
-from dsviz.trace import Trace
+from dsviz.trace import CLIENT_EVENTS, Trace
 
 NOTHING = "Nothing was tested"
 _STATUSES = ("ok", "violated", "undecided")
-_OUTCOMES = ("invoke", "ok", "fail", "info")
 
 
 def verdict_of(check: Callable[[Trace], Any], trace: Trace) -> Verdict:
@@ -38,20 +37,25 @@ class Finding(NamedTuple):
     title: str
     doubt: str = ""
     is_mistake: bool = False  # such as an unknown status, which may have meant a violation
+    check: str = ""
+    label: str = ""
 
     @classmethod
     def of(cls, verdict: Any) -> Finding:
         """Return the finding of a verdict, or of an object that resembles one."""
-        title = getattr(verdict, "title", None) or getattr(verdict, "check", "check")
+        check, label = getattr(verdict, "check", "check"), getattr(verdict, "label", "")
+        title = label or check
         if verdict.status not in _STATUSES:
             doubt = (
                 f"It returned the status {verdict.status!r}, which counts as undecided. "
                 'Use "ok", "violated" or "undecided".'
             )
-            return cls(title, doubt, is_mistake=True)
+            return cls(title, doubt, True, check, label)
         if verdict.status == "undecided":
-            return cls(title, getattr(verdict, "sentence", "") or "It gave no reason.")
-        return cls(title, getattr(verdict, "_untested", ""))
+            doubt = getattr(verdict, "sentence", "") or "It gave no reason."
+        else:
+            doubt = getattr(verdict, "_untested", "")
+        return cls(title, doubt, False, check, label)
 
 
 @dataclass
@@ -78,7 +82,7 @@ class Checks:
     def undecided(self) -> list[str]:
         """Name each check that was never decided, or that has made a mistake."""
         sentences = []
-        for position, (title, doubt, is_mistake) in sorted(self.doubts.items()):
+        for position, (title, doubt, is_mistake, *_) in sorted(self.doubts.items()):
             if position not in self.decided:
                 sentences.append(f"The check “{title}” was never decided. {doubt}")
             elif is_mistake:
@@ -99,7 +103,7 @@ class Operations:
     @classmethod
     def of(cls, scenario: Any, trace: Trace) -> Operations:
         """Count the operations of one run."""
-        rows = [row for row in trace.records if type(row) is tuple and row[2] in _OUTCOMES]
+        rows = [row for row in trace.records if type(row) is tuple and row[2] in CLIENT_EVENTS]
         started = {row[5]["op"]: row[5]["f"] for row in rows if row[2] == "invoke"}
         kinds = Counter[str](started.values())
         kinds |= Counter(_planned(scenario))

@@ -60,7 +60,7 @@ def safe_runs(
             named = scenario.judge(scenario.run(seed, faults, views=True))
             first = next(one for one in (*named, *verdicts) if one.status == "violated")
             raise NotYet(_names.in_prose(scenario._cast, first.sentence))
-        evidence.add(seed, Run.of(scenario, trace, verdicts, faults))
+        evidence.add(Run.of(scenario, trace, verdicts, faults))
         traces.append(trace)
     for position, finding in evidence.checks.doubts.items():
         require(position in evidence.checks.decided, finding.doubt)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from dsviz.check._unseen import no_attribute, unless_unseen
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.check.words import shown
 from dsviz.trace import Trace
 
@@ -59,6 +59,7 @@ class Conserved:
         return Verdict(self.name, "violated", sentence, at, events)
 
 
+@any_workload
 @dataclass(frozen=True)
 class Prefix:
     """Judge: of the sequences that nodes show, one is always a prefix of the other.

@@ -56,10 +56,8 @@ def operations(*names: str) -> Items:
     """
 
     def items(trace: Trace) -> list[Item]:
-        began = {r[5]["op"]: r for r in trace.rows if r[2] == "invoke" and r[5]["f"] in names}
-        ended = {
-            r[5]["op"]: r for r in trace.rows if r[2] in ("ok", "fail") and r[5]["op"] in began
-        }
+        began = {r[5]["op"]: r for r in trace.select("invoke") if r[5]["f"] in names}
+        ended = {r[5]["op"]: r for r in trace.select(("ok", "fail")) if r[5]["op"] in began}
         found = []
         for number, row in began.items():
             end = ended.get(number)

@@ -6,10 +6,11 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from dsviz.check._unseen import no_attribute, unless_unseen
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.trace import Trace
 
 
+@any_workload
 @dataclass(frozen=True)
 class OneLeader:
     """Judge: in each term at most one node leads, over the whole run, stopped nodes included.

@@ -7,12 +7,13 @@ from typing import Any
 
 from dsviz.check._unseen import no_attribute, no_message, no_operation, unless_unseen
 from dsviz.check.measures import events_of, stale_reads
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.errors import listed
 from dsviz.trace import Message, Trace
 from dsviz.trace._transcript import milliseconds
 
 
+@any_workload
 def fresh_reads(trace: Trace) -> Verdict:
     """Judge: every read returns at least the newest write that was complete when it began.
 
@@ -38,6 +39,7 @@ def fresh_reads(trace: Trace) -> Verdict:
     return Verdict(name, "violated", sentence, read.return_ms, events, (write.id, read.id))
 
 
+@any_workload
 @dataclass(frozen=True)
 class NeverDecreases:
     """Judge: a field of the messages of one kind never goes down, for each sender and key."""

@@ -18,10 +18,10 @@ from dsviz.check.linearizability_search.race import Budget, Race
 from dsviz.check.linearizability_search.window import Refuter, Window
 from dsviz.check.model import Model
 from dsviz.check.models import fitting
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.check.words import count_clients, named
 from dsviz.errors import DsvizError
-from dsviz.trace import Trace
+from dsviz.trace import CLIENT_EVENTS, Trace
 from dsviz.trace._history import History, Operation
 
 __all__ = ["Budget", "Judged", "judged", "linearizable"]
@@ -34,6 +34,7 @@ _NO_OPERATIONS = "It checks the operations of a Client, and there were none."
 Judgeable = Trace | History | Iterable[Operation]
 
 
+@any_workload
 def linearizable(
     history: Judgeable, model: Model | None = None, budget: Budget = _USUAL
 ) -> Verdict:
@@ -146,5 +147,5 @@ def _events(trace: Trace, operations: Iterable[Operation]) -> tuple[int, ...]:
     The positions of a trace's history count its invocations and returns, in order.
     """
     wanted = {position for op in operations for position in (op.invoked, op.returned)}
-    ends = (row[1] for row in trace.rows if row[2] in ("invoke", "ok", "fail", "info"))
+    ends = (row[1] for row in trace.select(CLIENT_EVENTS))
     return tuple(seq for position, seq in enumerate(ends) if position in wanted)

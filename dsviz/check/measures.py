@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from dsviz.trace import Trace
+from dsviz.trace import CLIENT_EVENTS, Trace
 from dsviz.trace._history import History, Operation
 
 
@@ -57,8 +57,4 @@ def _ended_before(seen: Operation | None, missed: Operation) -> bool:
 def events_of(trace: Trace, *operations: int) -> tuple[int, ...]:
     """Return the seq numbers of the events that begin and end these operations."""
     wanted = set(operations)
-    return tuple(
-        row[1]
-        for row in trace.rows
-        if row[2] in ("invoke", "ok", "fail", "info") and row[5]["op"] in wanted
-    )
+    return tuple(row[1] for row in trace.select(CLIENT_EVENTS) if row[5]["op"] in wanted)

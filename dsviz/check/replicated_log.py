@@ -20,7 +20,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from dsviz.check._unseen import no_attribute, unless_unseen
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.trace import Trace
 
 _NO_COMMIT = "No entry was ever committed."
@@ -83,6 +83,7 @@ def _term(entry: str) -> int:
     return int(entry.partition(":")[2].partition(" ")[0])
 
 
+@any_workload
 def log_matching(trace: Trace) -> Verdict:
     """Judge: entries with the same index and term are the same, and so is all that precedes them.
 
@@ -117,6 +118,7 @@ def log_matching(trace: Trace) -> Verdict:
     return unless_unseen(verdict, no_attribute(trace, "tail"))
 
 
+@any_workload
 @labeled("servers apply the same entries")
 def state_machine_safety(trace: Trace) -> Verdict:
     """Judge: no two servers ever apply different commands at the same index."""
@@ -137,6 +139,7 @@ def state_machine_safety(trace: Trace) -> Verdict:
     return unless_unseen(verdict, no_attribute(trace, "tail", "commit"))
 
 
+@any_workload
 @labeled("leaders have every committed entry")
 def leader_completeness(trace: Trace) -> Verdict:
     """Judge: what was committed in a term is in the log of every leader of a later term."""
@@ -178,6 +181,7 @@ def _incomplete(
     return Verdict(name, "violated", sentence, second.time, (first.seq, second.seq), tag=tag)
 
 
+@any_workload
 def commit_never_decreases(trace: Trace) -> Verdict:
     """Judge: while a server runs, its commit index never goes down."""
     name = "the commit index never decreases"

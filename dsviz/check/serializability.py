@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from dsviz._interrupts import deferred_interrupt
 from dsviz.check._unseen import no_message, unless_unseen
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 
@@ -196,6 +196,7 @@ def transactions(trace: Trace) -> list[Transaction]:
     return sorted(found.values(), key=lambda txn: commits.get(txn.name, (float("inf"), 0)))
 
 
+@any_workload
 def serializable(trace: Trace) -> Verdict:
     """Check a run whose nodes use the messages that `transactions` describes."""
     found = transactions(trace)

@@ -25,7 +25,7 @@ from typing import Any
 
 from dsviz.check.measures import events_of
 from dsviz.check.model import freeze
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.check.words import client, named, shown
 from dsviz.trace import Trace
 from dsviz.trace._history import History, Operation
@@ -43,21 +43,25 @@ _READS = frozenset({"read", "get"})
 _WRITES = frozenset({"write", "put"})
 
 
+@any_workload
 def read_your_writes(run: Trace | History, order: Order | None = None) -> Verdict:
     """Judge: a read returns what its session wrote last to that key, or something newer."""
     return _judge("read your writes", run, order, _own_writes)
 
 
+@any_workload
 def monotonic_reads(run: Trace | History, order: Order | None = None) -> Verdict:
     """Judge: a read never returns something older than its session has read of that key."""
     return _judge("monotonic reads", run, order, _own_reads)
 
 
+@any_workload
 def monotonic_writes(run: Trace | History, order: Order | None = None) -> Verdict:
     """Judge: whoever reads a write sees its session's earlier writes from then on, too."""
     return _judge("monotonic writes", run, order, _writes_before)
 
 
+@any_workload
 def writes_follow_reads(run: Trace | History, order: Order | None = None) -> Verdict:
     """Judge: whoever reads a write sees what its session had read before it from then on, too."""
     return _judge("writes follow reads", run, order, _reads_before)

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from functools import wraps
-from typing import ParamSpec
+from typing import Any, NoReturn, ParamSpec, TypeVar
+
+from dsviz.errors import DsvizError
 
 _P = ParamSpec("_P")
+_Check = TypeVar("_Check", bound=Callable[..., Any])
 
 
 @dataclass(frozen=True)
@@ -51,8 +54,33 @@ class Verdict:
         """True only for ``ok``: an undecided check has not passed."""
         return self.status == "ok"
 
+    def __bool__(self) -> NoReturn:
+        raise DsvizError(
+            "a Verdict is neither true nor false; test `verdict.ok`, or compare `verdict.status`"
+        )
+
     def __str__(self) -> str:
         return f"{self.title}: {self.status}. {self.sentence}"
+
+
+def any_workload(check: _Check) -> _Check:
+    """Declare that a correct design passes this check with any operations, at any moment.
+
+    `hunt` may then remove operations and time from a failing run, and add reads.
+    """
+    check._any_workload = True  # type: ignore[attr-defined]
+    return check
+
+
+def holds_for_any_workload(check: Callable[..., Any]) -> bool:
+    """Return whether a check, or the one that a `partial` wraps, has declared that."""
+    return any(hasattr(one, "_any_workload") for one in (check, getattr(check, "func", None)))
+
+
+def exit_status(statuses: Iterable[str]) -> int:
+    """Return what a command exits with: 1 after a violation, and 0 only if all are ``ok``."""
+    seen = set(statuses)
+    return 1 if "violated" in seen else 0 if seen == {"ok"} else 2
 
 
 def labeled(label: str) -> Callable[[Callable[_P, Verdict]], Callable[_P, Verdict]]:

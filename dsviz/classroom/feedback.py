@@ -161,7 +161,7 @@ def framed(html: str) -> str:
 def _run(mark: Mark) -> dict[str, Any]:
     """Return what the player's ``mount`` takes; it opens where the run went wrong."""
     verdict = mark.verdict
-    run = payload(mark.trace, [verdict] if verdict else [])
+    run = payload(mark.trace, [] if verdict is None else [verdict])
     if verdict is not None and verdict.at is not None:
         run["view"]["at"] = run["runs"][0]["verdicts"][0].get("marks", {}).get("since", verdict.at)
     return run

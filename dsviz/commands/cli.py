@@ -199,8 +199,8 @@ def _parser() -> argparse.ArgumentParser:
         description=(
             "Check recorded histories and print one line per file: linearizable, not "
             "linearizable (with the operations that prove it) or undecided (the search reached "
-            "its limit). Exits with 2 if a file could not be read; the other files are still "
-            "checked."
+            "its limit, or no operation succeeded). Exits with 1 if a history is not linearizable, "
+            "and with 2 if one is undecided or could not be read."
         ),
     )
     judge.add_argument("files", nargs="+", type=Path, metavar="FILE", help="a recorded history")
@@ -366,7 +366,8 @@ def _parser() -> argparse.ArgumentParser:
         help="search for a run of a reference cluster that fails a check",
         description=(
             "Run a cluster with many seeds and random faults until a check fails, then simplify "
-            "the failing run. Exits with 0 if no violation was found and with 1 otherwise."
+            "the failing run. Exits with 1 for a violation, and with 2 if nothing was tested or "
+            "a check was never decided."
         ),
     )
     hunt.add_argument("system", metavar="SYSTEM", help="the system to test, such as quorum")

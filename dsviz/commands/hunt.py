@@ -10,6 +10,7 @@ from contextlib import nullcontext
 from typing import Any
 
 from dsviz.check.random_search.explore import Found, NotFound, hunt
+from dsviz.check.verdict import exit_status
 from dsviz.concepts._targets import Target, hunting_grounds, targets
 from dsviz.errors import DsvizError
 from dsviz.sim.node import Client
@@ -28,8 +29,8 @@ def hunt_system(
     """Hunt in one variant of a system, or in all, and print what was found.
 
     `seeds` runs a variant at most, spread over `jobs` processes; `smallest_of` failing ones are
-    made small, and the smallest is shown. Returns the exit status: 0 when
-    nothing was found, 1 when something was. Raises DsvizError for an unknown name.
+    made small, and the smallest is shown. Returns the exit status: 1 when something was found,
+    2 when a variant was not tested or decided, and else 0. Raises DsvizError for an unknown name.
     """
     for option, number in {"seeds": seeds, "jobs": jobs, "smallest-of": smallest_of}.items():
         if number < 1:
@@ -45,13 +46,14 @@ def hunt_system(
                 executor=executor,
                 progress=sys.stderr.isatty(),
                 smallest_of=smallest_of,
+                faults=None if target.schedules else (),  # such a scenario makes up its own
             )
             results.append(_plain(target, result) | _run(target, result))
             if not as_json:
                 print(f"{target.system}, {target.variant}: {result}", flush=True)
     if as_json:
         print(json.dumps(results, indent=2))
-    return 1 if any(result["found"] for result in results) else 0
+    return exit_status(result["status"] for result in results)
 
 
 def _pool(jobs: int) -> Any:
@@ -73,10 +75,10 @@ def _plain(target: Target, result: Found | NotFound) -> dict[str, Any]:
     about = {
         "system": target.system,
         "variant": target.variant,
-        "found": bool(result),
+        "status": result.verdict.status,
+        "found": isinstance(result, Found),
         "runs": result.runs,
         "undecided": list(result.undecided),
-        "raised": list(result.raised),
     }
     if not isinstance(result, Found):
         return about | {"sentence": str(result)}

@@ -12,6 +12,7 @@ from dsviz.check.histories.reading import Reading
 from dsviz.check.histories.recorded import read_history, shown_path
 from dsviz.check.histories.second_reading import judged_as_read
 from dsviz.check.linearizability_search.race import Budget
+from dsviz.check.verdict import exit_status
 from dsviz.check.words import count_clients
 from dsviz.errors import DsvizError
 
@@ -31,21 +32,23 @@ def judge_files(
     the verdict, the line says so. A file that cannot be judged gets one sentence on `err` (default:
     sys.stderr) instead, and the others are still judged.
 
-    Returns the exit status: 0 when every file was judged, whatever the verdicts; else 2.
+    Returns the exit status: 2 if a file could not be read, or else 1 if a history is not
+    linearizable, 2 if one is undecided, and 0 if all are linearizable.
     """
-    status = 0
+    statuses, is_unread = [], False
     for path in paths:
         try:
-            line = _judge(path, budget or Budget(), reading or Reading())
+            status, line = _judge(path, budget or Budget(), reading or Reading())
         except DsvizError as error:
             print(error, file=err or sys.stderr, flush=True)
-            status = 2
+            is_unread = True
         else:
+            statuses.append(status)
             print(f"{shown_path(path)}: {line}", file=out or sys.stdout, flush=True)
-    return status
+    return 2 if is_unread else exit_status(statuses)
 
 
-def _judge(path: str | os.PathLike[str], budget: Budget, reading: Reading) -> str:
+def _judge(path: str | os.PathLike[str], budget: Budget, reading: Reading) -> tuple[str, str]:
     history, model = read_history(path, reading)
     if not history:
         raise DsvizError(
@@ -54,9 +57,12 @@ def _judge(path: str | os.PathLike[str], budget: Budget, reading: Reading) -> st
         )
     found, note = judged_as_read(history, model, reading, budget)
     if found.status == "undecided":
-        return f"undecided ({budget})"
+        return found.status, f"undecided ({budget})"
+    if found.status == "ok" and all(op.status != "ok" for op in history):
+        return "undecided", "undecided (no operation succeeded, so nothing was tested)"
     note = note and f"; {note}"
     if found.status == "ok":
         operations = counted(len(history), "operation")
-        return f"linearizable ({operations}, {counted(count_clients(history), 'client')}){note}"
-    return f"not linearizable: {found.sentence}{note}"
+        clients = counted(count_clients(history), "client")
+        return found.status, f"linearizable ({operations}, {clients}){note}"
+    return found.status, f"not linearizable: {found.sentence}{note}"

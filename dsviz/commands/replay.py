@@ -73,7 +73,7 @@ def recalled(data: dict[str, Any]) -> tuple[Scenario, int]:
 def _reading() -> Iterator[None]:
     try:
         yield
-    except (KeyError, TypeError, ValueError, AttributeError) as error:
+    except (KeyError, TypeError, ValueError, AttributeError, RecursionError) as error:
         raise DsvizError(
             f"this is not a run saved by `hunt --json` ({type(error).__name__}: {error})"
         ) from None
@@ -127,7 +127,7 @@ def replay(path: Path, save: Path | None = None) -> int:
         _check_name(save)
         check_output(save)
     text = read_text(path)
-    if text.startswith('{"dsviz"'):
+    if text.lstrip().startswith('{"dsviz"'):
         trace = Trace.from_jsonl(text)
         print(trace.transcript(), end="")
         _save(trace, [], save)
@@ -168,6 +168,8 @@ def _save(trace: Trace, verdicts: list[Any], path: Path | None) -> None:
 def _runs(path: Path, text: str) -> list[dict[str, Any]]:
     try:
         read = json.loads(text)
+    except RecursionError:
+        raise DsvizError(f"{path} is nested too deeply to be a saved run") from None
     except ValueError as error:
         raise DsvizError(
             f"{path} is not valid JSON ({error}); pass a file written by `hunt --json`"

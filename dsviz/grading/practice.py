@@ -10,11 +10,11 @@ import os
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from dsviz.check.shared_state import SharedState
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._feedback.reporter import Diagnose, Reporter
 from dsviz.grading._in_kernel.dry_run import objection
 from dsviz.grading._in_kernel.given_code import update_given_code
-from dsviz.grading._in_kernel.shared_state import SharedState
 from dsviz.grading._in_kernel.step_classes import with_lab_names
 from dsviz.grading._notebook.lab_versions import Version1Error, names_in, require_current
 from dsviz.grading.grade import Progress, mark_answers
@@ -204,5 +204,5 @@ def _summary(lab: Lab, marks: list[Mark]) -> str:
 
 
 def _played(mark: Mark, play: Play) -> Any:
-    case, at = mark.counterexample, mark.verdict and mark.verdict.at
+    case, at = mark.counterexample, None if mark.verdict is None else mark.verdict.at
     return play(case.scenario, seed=case.seed, title=f"{case.name} (seed {case.seed})", at=at)

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import Lab
-from dsviz.texts import decoded
+from dsviz.texts import read_text
 
 LEAST = 16  # characters of a secret
 
@@ -43,9 +43,9 @@ def seed_of(secret: str, lab: str, student: str, place: int) -> int:
 def read_secret(path: Path) -> str:
     """Return the secret in a file. Raises DsvizError when it is too short to be one."""
     try:
-        secret = decoded(path.read_bytes()).text.strip()
-    except (OSError, DsvizError) as error:
-        raise DsvizError(f"the course secret {path} could not be read ({error})") from None
+        secret = read_text(path, limit=10_000_000).strip()
+    except DsvizError as error:
+        raise DsvizError(f"the course secret could not be read: {error}") from None
     if len(secret) < LEAST:
         raise DsvizError(f"the course secret in {path} must be at least {LEAST} characters long")
     return secret

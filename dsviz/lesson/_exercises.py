@@ -9,8 +9,10 @@ from pathlib import Path
 from typing import Any
 
 from dsviz.check._goals import NotYet
+from dsviz.check.shared_state import REAL, SharedState, own_classes
 from dsviz.errors import DsvizError
 from dsviz.sim._tracebacks import own_frames
+from dsviz.sim.node import Node
 from dsviz.sim.slot import in_words
 
 _PACKAGE = Path(__file__).parents[1]
@@ -19,6 +21,14 @@ _PACKAGE = Path(__file__).parents[1]
 def verdict_on(lesson: str, *answer: Any) -> str:
     """Return "Solved" or "Not yet", followed by a reason."""
     goal = _goal_of(lesson)
+    nodes = [one for one in answer if issubclass(one if isinstance(one, type) else type(one), Node)]
+    shared = SharedState(own_classes(nodes))
+    verdict = _verdict(goal, answer)
+    warning = shared.warning(REAL)
+    return f"Not yet. {warning}" if warning else verdict
+
+
+def _verdict(goal: Callable[..., str], answer: tuple[Any, ...]) -> str:
     try:
         return f"Solved. {goal(*answer)}"
     except NotYet as reason:

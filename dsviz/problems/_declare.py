@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
+from dsviz.check.explorer.recipes import Cluster
 from dsviz.content._steps import _with_warm_up, steps_of
 from dsviz.grading._checking.budgets import Workload, within_budgets
 from dsviz.grading._lab_data.guide import Benchmark, Guide
 from dsviz.grading._search import Search
-from dsviz.grading._search.runs import Cluster
 from dsviz.grading.kit import Rule, Setting, Situation, hidden, lab, situations, step
 from dsviz.grading.lab import Lab, Question
 from dsviz.problems._faults import situations_of

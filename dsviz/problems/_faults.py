@@ -7,9 +7,9 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
+from dsviz.check.explorer.model import ON_LINKS, Link
+from dsviz.check.explorer.recipes import Cluster, Start
 from dsviz.grading._search import FaultModel, Links, Nodes, Search, between
-from dsviz.grading._search.model import ON_LINKS, Link
-from dsviz.grading._search.runs import Cluster, Start
 from dsviz.grading.kit import Situation
 from dsviz.grading.lab import Property
 from dsviz.problems._nodes import RETRY_MS, SERVERS

@@ -15,6 +15,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from dsviz.errors import DsvizError, listed
+from dsviz.sim.values import plain_number
 
 if TYPE_CHECKING:
     from dsviz.sim.kernel import Kernel
@@ -28,6 +29,9 @@ class Fault(ABC):
     at: float
 
     def __post_init__(self) -> None:
+        values = getattr(self, "__dict__", {})
+        for name in values:
+            values[name] = plain_number(values[name])
         for name in ("at", "duration"):
             value = getattr(self, name, None)
             if value is None:

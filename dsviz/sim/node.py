@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from random import Random
 from typing import TYPE_CHECKING, Any, ClassVar
@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from dsviz.errors import DsvizError, listed
 from dsviz.sim._mistakes import WhileRunning
 from dsviz.sim.latency import Latency
+from dsviz.sim.values import plain_number
 from dsviz.trace import Message
 from dsviz.trace._history import request_text
 
@@ -61,7 +62,7 @@ class Node:
                     f"{type(self).__name__} has no option {name!r}; its options are "
                     f"{listed(self._option_names())}"
                 )
-        self.__dict__.update(options)
+        self.__dict__.update({name: _option(value) for name, value in options.items()})
 
     @classmethod
     def _option_names(cls) -> list[str]:
@@ -166,6 +167,10 @@ for _name in ("name", "disk", "_kernel", "_slot", "_post"):
     setattr(Node, _name, WhileRunning())
 
 
+def _option(value: Any) -> Any:
+    return value if isinstance(value, int | float) else plain_number(value)  # an IntEnum stays
+
+
 def _visible(node: Node) -> list[str]:
     own = (name for name in node.__dict__ if hasattr(type(node), name) and name[0] != "_")
     return [name for name in own if name not in Node.__dict__ or name == "service"]
@@ -185,6 +190,12 @@ class Op:
     value: Any = None
     to: str = ""
     at: float | None = None
+
+    def __post_init__(self) -> None:
+        for name in ("key", "value", "at"):
+            value = getattr(self, name)
+            if not isinstance(value, str | int | float | None):
+                object.__setattr__(self, name, plain_number(value))
 
     def __deepcopy__(self, memo: dict[int, Any]) -> Op:
         return self  # nobody changes it, and a client that starts is copied with all of its own
@@ -207,8 +218,15 @@ class Client(Node):
     #: The ids of the messages with which `ask_again` has repeated the pending request. The
     #: two underscores keep it apart from a subclass's own `_retries`.
     __retries: frozenset[int] = frozenset()
+    __refused: frozenset[int | None] = frozenset()  # the attempts that were answered with `fail`
 
     shows = ("doing",)
+
+    def __init__(self, **options: Any) -> None:
+        operations = options.get("operations")
+        if isinstance(operations, Op | Iterator):
+            options["operations"] = (operations,) if isinstance(operations, Op) else (*operations,)
+        super().__init__(**options)
 
     def on_start(self) -> None:
         self.doing = ""
@@ -239,7 +257,8 @@ class Client(Node):
         """Ask node `to` for the pending operation, with further fields; nothing if there is none.
 
         The id of the first message stays the operation's `request`: send it along where the node
-        has to recognise what it has been asked before. A reply to any attempt ends the operation.
+        has to recognise what it has been asked before. An ``ok`` for any attempt ends the
+        operation, and a ``fail`` does once every attempt has been refused.
         """
         op = self.pending
         if op is not None:
@@ -288,9 +307,14 @@ class Client(Node):
             self._end("ok", getattr(msg, "value", None))
 
     def on_fail(self, msg: Message) -> None:
-        """The node says that the operation definitely did not take effect."""
-        if msg.re == self._request or msg.re in self.__retries:
+        """The node says that one attempt did not take effect. An unanswered one may have."""
+        attempts = {self._request, *self.__retries}
+        if msg.re not in attempts:
+            return
+        if attempts <= {msg.re, *self.__refused}:
             self._end("fail", getattr(msg, "reason", None))
+        else:
+            self.__refused |= {msg.re}
 
     def _end(self, status: str, result: Any) -> None:
         op = self._current
@@ -299,6 +323,8 @@ class Client(Node):
         self._request = None
         if self.__retries:
             del self.__retries
+        if self.__refused:
+            del self.__refused
         self._kernel.effect(self._slot, status, {"op": self._number, "result": result})
         self.doing = _outcome(op, status, result)
         self.operation_ended(op, status, result)

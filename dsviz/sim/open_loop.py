@@ -22,6 +22,7 @@ class OpenLoop(Client):
     def on_start(self) -> None:
         self._asked: dict[int, tuple[int, Op]] = {}  # by the id of the first message
         self._first: dict[int, int] = {}  # and that id, by those of the later ones
+        self._retries_open: dict[int, set[int | None]] = {}  # a retried one's unanswered attempts
         super().on_start()
 
     @property
@@ -37,12 +38,13 @@ class OpenLoop(Client):
     def ask_again(self, to: str, request: int | None = None, /, **more: Any) -> None:
         """Ask node `to` again for all that waits, or for one `request` of `waiting`.
 
-        An answer to any of the messages ends the operation.
+        An ``ok`` for any attempt ends the operation, and a ``fail`` for all of them.
         """
         for first, op in self.waiting.items():
             if request in (None, first):
                 again = self._post(to, op.f, self.request_fields(op) | more, None)
                 self._first[again] = first
+                self._retries_open.setdefault(first, {first}).add(again)
 
     def on_timer_begin(self) -> None:
         op = self._current
@@ -62,7 +64,10 @@ class OpenLoop(Client):
         self.answer("ok", getattr(msg, "value", None), msg.re)
 
     def on_fail(self, msg: Message) -> None:
-        self.answer("fail", getattr(msg, "reason", None), msg.re)
+        unanswered = self._retries_open.get(self._first.get(msg.re, msg.re), set())
+        unanswered.discard(msg.re)
+        if not unanswered:  # any other attempt may have taken effect
+            self.answer("fail", getattr(msg, "reason", None), msg.re)
 
     def answer(self, status: str, result: Any = None, request: int | None = None) -> None:
         """End a waiting operation: `request` is a key of `waiting`, or the `re` of an answer.
@@ -75,6 +80,7 @@ class OpenLoop(Client):
         if asked is None:
             return
         number, op = asked
+        self._retries_open.pop(request, None)
         self.cancel_timer("timeout", request=request)
         self._kernel.effect(self._slot, status, {"op": number, "result": result})
         self.operation_ended(op, status, result)

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from dsviz.check.exceptions import no_exceptions
 from dsviz.errors import DsvizError, listed
 from dsviz.sim.faults import Fault
 from dsviz.sim.kernel import Kernel
 from dsviz.sim.network import Network
-from dsviz.sim.node import Node
+from dsviz.sim.node import Client, Node, Op
 from dsviz.sim.recorder import Recorder, derived_tracks, has_views
+from dsviz.sim.values import plain_number
 from dsviz.trace import Trace, _exception_note, _with_note
 
 # A check returns a `dsviz.check.Verdict`; judges stand beside the simulator, not below it.
@@ -51,6 +54,8 @@ class Scenario:
     def __post_init__(self) -> None:
         if not self.nodes:
             raise DsvizError("nodes is empty; a scenario needs at least one node")
+        for name in ("duration", "sync_ms"):
+            object.__setattr__(self, name, plain_number(getattr(self, name)))
         if not self.duration > 0:
             raise DsvizError(f"duration={self.duration!r} must be more than 0 ms")
         nodes = {name: _as_node(name, node) for name, node in self.nodes.items()}
@@ -95,6 +100,9 @@ class Scenario:
 
         The first is as if the run ended there. For pictures that need not wait for the end.
         """
+        if isinstance(seed, Fault | list | tuple):
+            raise DsvizError("the first argument is the seed, so write run(seed=1, faults=[…])")
+        seed, until = plain_number(seed), plain_number(until)
         chosen = self.faults if faults is None else self._checked(faults)
         kind = Recorder if views and any(map(has_views, self.nodes.values())) else Kernel
         kernel = kind(dict(self.nodes), self.network, seed, chosen, self.sync_ms)
@@ -139,13 +147,30 @@ class Scenario:
                 raise DsvizError(f"there is no node {name!r}; the nodes are {listed(self.nodes)}")
         return dataclasses.replace(self, nodes={**self.nodes, **nodes})
 
+    def with_operations(self, client: str, operations: Iterable[Op]) -> Scenario:
+        """Return this scenario with other operations for one client."""
+        other = copy.copy(self.nodes.get(client))
+        if not isinstance(other, Client):
+            clients = (name for name, node in self.nodes.items() if isinstance(node, Client))
+            raise DsvizError(f"there is no client {client!r}; the clients are {listed(clients)}")
+        vars(other)["operations"] = tuple(operations)
+        return self.with_nodes(**{client: other})
+
     def judge(self, trace: Trace) -> list[Any]:
         """Return the verdict of each of the scenario's checks on a trace.
 
-        If a handler raised an exception, each verdict's sentence ends with it.
+        If a handler raised an exception, every verdict is ``violated``, and says so.
         """
-        note = _exception_note(trace)
-        return [_with_note(check(trace), note) for check in self.checks]
+        bug = no_exceptions(trace)
+        verdicts = [check(trace) for check in self.checks]
+        if bug.ok:  # a node may still have refused its disk
+            return [_with_note(verdict, _exception_note(trace)) for verdict in verdicts]
+        return [
+            _with_note(one, bug.sentence)
+            if one.status == "violated"
+            else dataclasses.replace(bug, check=one.check, label=one.label)
+            for one in verdicts
+        ] or [bug]
 
     def __repr__(self) -> str:
         return f"Scenario({self.name!r}, {len(self.nodes)} nodes, {self.duration:,g} ms)"

@@ -10,6 +10,7 @@ import copy
 import dataclasses
 from collections.abc import Callable
 from enum import Enum
+from numbers import Integral, Real
 from typing import Any, NoReturn
 
 from dsviz.errors import DsvizError
@@ -86,6 +87,8 @@ def frozen(value: Any, where: str = "value") -> Any:
         return _with_fields(value, lambda member: _frozen_member(member, where))
     if isinstance(value, (bytearray, memoryview)):
         return bytes(value)
+    if isinstance(value, Integral):  # such as NumPy's
+        return int(value)
     raise DsvizError(
         f"{where} is a {kind.__name__}; send and store plain data (numbers, text, lists, "
         "dictionaries, sets, frozen dataclasses)"
@@ -130,6 +133,13 @@ def _timer_data(timer: str, data: dict[str, Any]) -> dict[str, Any]:
         except TypeError:
             result[name] = frozen(value, f"{name!r} of timer {timer!r}")
     return result
+
+
+def plain_number(value: Any) -> Any:
+    """Return a number of another library, such as NumPy, as Python's own, and the rest as it is."""
+    if type(value) in ATOMS or not isinstance(value, Real):
+        return value
+    return int(value) if isinstance(value, Integral) else float(value)
 
 
 def frozen_field(kind: str, name: str, value: Any) -> Any:

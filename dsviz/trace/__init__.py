@@ -39,6 +39,7 @@ from dsviz.trace._message import FIRST_FIELD, Message
 from dsviz.trace._transcript import Event, transcript
 
 __all__ = [
+    "CLIENT_EVENTS",
     "KINDS",
     "Event",
     "History",
@@ -75,6 +76,7 @@ KINDS = {
     "resume": "a paused node resumed",
     "log": "a node noted something; data = the text",
 }
+CLIENT_EVENTS = ("invoke", "ok", "fail", "info")
 
 
 def as_row(message: Message) -> tuple:
@@ -261,12 +263,14 @@ class Trace:
         number = 1  # of the line being read, for the error below
         try:
             lines = text.splitlines()
-            head = json.loads(lines[0])
+            number = first = next((n for n, line in enumerate(lines, 1) if line.strip()), 1)
+            head = json.loads(lines[number - 1])
             faults = tuple(map(_fault_reader[0], head["faults"]))
             trace = cls(head["name"], head["seed"], head["duration"], head["nodes"], faults)
-            for number, line in enumerate(lines[1:], 2):  # noqa: B007
-                trace.records.append(_row(json.loads(line), faults))
-        except (ValueError, KeyError, TypeError, IndexError) as error:
+            for number, line in enumerate(lines[first:], first + 1):  # noqa: B007
+                if line.strip():
+                    trace.records.append(_row(json.loads(line), faults))
+        except (ValueError, KeyError, TypeError, IndexError, RecursionError) as error:
             raise DsvizError(f"line {number} is not part of a trace ({error})") from None
         return trace
 

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from dsviz._what_if.notes import notes_of
+from dsviz.check.random_search.found import Found, NotFound
 from dsviz.check.why import Why, why
 from dsviz.draw.chips import chip
 from dsviz.draw.export import page, save
@@ -23,6 +24,7 @@ from dsviz.sim._settling import latest_fault
 from dsviz.sim.faults import Fault, fault_from_dict
 from dsviz.sim.garbage import garbage_later
 from dsviz.sim.scenario import Scenario
+from dsviz.sim.values import plain_number
 from dsviz.trace import Trace
 from dsviz.widgets._outages import restarts_of
 from dsviz.widgets.branches import Branches
@@ -62,7 +64,7 @@ class Player(Screen):
 
     def __init__(
         self,
-        scenario: Scenario,
+        scenario: Scenario | Found,
         seed: int = 0,
         faults: Iterable[Fault] | Fault | None = None,
         *,
@@ -79,6 +81,11 @@ class Player(Screen):
         zoom: tuple[float, float] | None = None,
         what_if: Iterable[Fault] | None = None,
     ) -> None:
+        if isinstance(scenario, Found):
+            scenario, seed = scenario.scenario, scenario.seed
+        if isinstance(scenario, NotFound):
+            raise DsvizError(f"there is no run to play. {scenario}")
+        seed = plain_number(seed)
         if not isinstance(scenario, Scenario):
             raise DsvizError(f"scenario={scenario!r} is not a Scenario; for a trace use Player.of")
         self._scenario: Scenario | None = scenario

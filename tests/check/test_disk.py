@@ -33,7 +33,9 @@ def scenario(work):
 
 def seen_in_search(work, **limits):
     seen = set()
-    result = exhaust(scenario(work), lambda v: seen.add(getattr(v["n"], "seen", None)), **limits)
+    result = exhaust(
+        scenario(work), lambda v: not seen.add(getattr(v["n"], "seen", None)), **limits
+    )
     assert result.verdict.ok, result.verdict.sentence
     return seen - {None}
 

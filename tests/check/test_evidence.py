@@ -40,7 +40,7 @@ from dsviz.check.sessions import read_your_writes
 
 NOTHING = "Nothing was tested, because "
 SEARCHES = {
-    "hunt": lambda scenario: hunt(scenario, range(20)),
+    "hunt": lambda scenario: hunt(scenario, range(20), faults=()),
     "sweep": lambda scenario: sweep(scenario, range(20)),
     "exhaust": lambda scenario: exhaust(scenario, checks=scenario.checks),
 }
@@ -126,12 +126,12 @@ def test_a_kind_of_operation_that_never_succeeded_is_named_first(search):
     assert said.startswith(f"No “read” operation ever succeeded. {PASSED[search]}")
 
 
-@random_search
-def test_an_exception_in_every_run_comes_first_with_its_seed_node_and_line(search):
-    said = text(search, store(Raising))
-    assert said.startswith(f"{NOTHING}a handler raised an exception in every run")
-    assert "Seed 0: A handler raised an exception, so db crashed" in said
-    assert "in on_read, line " in said
+@each_search
+def test_an_exception_is_a_failure_with_its_node_and_line(search):
+    result = SEARCHES[search](store(Raising))
+    assert result.verdict.status == "violated"
+    assert "KeyError: 'y'" in str(result)
+    assert search == "exhaust" or "db crashed at 25 ms in on_read, line " in str(result)
 
 
 class Flaky(Store):
@@ -144,12 +144,10 @@ class Flaky(Store):
             raise ValueError("unlucky")
 
 
-@random_search
-def test_an_exception_in_some_runs_follows_the_result(search):
-    result = SEARCHES[search](store(Flaky))
-    assert 0 < len(result.raised) < 20
-    assert str(result).startswith(PASSED[search])
-    assert f"Seed {result.raised[0]}: A handler raised an exception, so db" in str(result)
+def test_an_exception_in_some_runs_is_counted():
+    failing = sweep(store(Flaky), 20).failing
+    assert 0 < len(failing) < 20
+    assert hunt(store(Flaky), 20, faults=(), count_all=True).failing == failing
 
 
 @each_search
@@ -157,17 +155,6 @@ def test_a_violation_comes_before_every_doubt(search):
     said = text(search, replace(store(Mute), checks=(always("violated"),)))
     assert "Nothing" not in said
     assert said.startswith(("The check “mine” failed", "Found a violation"))
-
-
-def test_a_failing_hunt_reports_the_exception():
-    found = hunt(store(Raising), 3, check=always("violated"), shrink_budget=0)
-    assert "Always. A handler raised an exception, so db crashed" in str(found)
-    assert "exception" not in str(hunt(store(Forgetful)))
-
-
-def test_a_failing_hunt_reports_an_exception_that_shrinking_removed():
-    found = hunt(replace(store(Raising), checks=(always("violated"),)))
-    assert "Seed 0: A handler raised an exception" in str(found)
 
 
 @each_search
@@ -244,18 +231,50 @@ def test_unfinished_work_is_stated():
     assert "some were unfinished at the end" in said
 
 
-def test_a_sweep_says_that_it_ran_only_the_first_check():
+def test_a_sweep_runs_every_check():
     both = replace(store(Store), checks=(linearizable, always("violated")))
-    assert "other checks were not run" in str(sweep(both, 3))
-    assert "other checks" not in str(sweep(both, 3, linearizable))
+    assert str(sweep(both, 3)).startswith("The check “mine” failed in 3 of 3")
+    assert sweep(both, 3, linearizable).ok
+    assert sweep(store(Store), 3, [linearizable, always("violated")]).failing == (0, 1, 2)
 
 
-def test_the_truth_values_and_an_executor_change_nothing():
-    assert not hunt(store(Mute), 5)
-    assert sweep(store(Mute), 5)
-    assert exhaust(store(Mute))
+@each_search
+@pytest.mark.parametrize(
+    ("scenario", "status"),
+    [
+        (store(Store), "ok"),
+        (store(Forgetful), "violated"),
+        (store(Mute), "undecided"),
+        (replace(store(Store), checks=(linearizable, always("undecided"))), "undecided"),
+    ],
+)
+def test_every_result_has_a_verdict_and_is_ok_only_if_it_passed(search, scenario, status):
+    result = SEARCHES[search](scenario)
+    assert (result.verdict.status, result.ok) == (status, status == "ok")
+
+
+def test_a_hunt_is_true_or_false_only_if_it_tested_something():
+    assert hunt(store(Forgetful), 5)
+    assert not hunt(store(Store), 5, faults=[Loss])
+    untested = hunt(store(Mute), 5)
+    assert str(untested).startswith(NOTHING)
+    with pytest.raises(DsvizError, match=f"{NOTHING}no operation succeeded"):
+        bool(untested)
+
+
+@pytest.mark.parametrize("server", [Store, Forgetful])
+@pytest.mark.parametrize("make", [sweep, exhaust, lambda scenario: linearizable(scenario.run())])
+def test_other_results_are_neither_true_nor_false(make, server):
+    result = make(store(server))
+    with pytest.raises(DsvizError, match=r"\.ok`"):
+        bool(result)
+
+
+@pytest.mark.parametrize("server", [Store, Flaky])
+def test_an_executor_changes_nothing(server):
     with ThreadPoolExecutor(2) as pool:
-        assert str(hunt(store(Flaky), 30, executor=pool)) == str(hunt(store(Flaky), 30))
+        spread = hunt(store(server), 30, executor=pool, faults=())
+    assert str(spread) == str(hunt(store(server), 30, faults=()))
 
 
 class Retrying(Client):
@@ -293,13 +312,23 @@ def test_a_late_reply_to_a_retry_does_not_end_the_next_operation():
         (lambda s: hunt(s, range(5), Schedule), "parentheses"),
         (lambda s: hunt(s, range(5), [Crash("db", at=1)]), r"scenario\.branch"),
         (lambda s: hunt(s, 2.5), r"such as range\(200\)"),
-        (lambda s: sweep(s, range(5), Schedule()), "sweep adds no faults"),
-        (lambda s: sweep(s, check=[linearizable]), "must be one check"),
+        (lambda s: sweep(s, range(5), Schedule()), "a Schedule is no check"),
+        (lambda s: sweep(s, check="linearizable"), "as in check=linearizable"),
+        (lambda s: hunt(s, check="linearizable"), "as in check=linearizable"),
+        (lambda s: exhaust(s, checks="linearizable"), "pass the function itself"),
+        (lambda s: hunt(s, [Crash]), r"faults=\[Crash\]"),
+        (lambda s: hunt(s, 5, Crash), "must be a Schedule or a function"),
+        (lambda s: hunt(s, 5, lambda scenario, seed: None), "return a list of faults"),
+        (lambda s: hunt(Store()), "is not a Scenario"),
+        (lambda s: hunt(lambda seed: None), "is not a Scenario"),
+        (lambda s: hunt(s, [7], check=lambda trace: {}["x"]), "raised KeyError.*seed=7"),
+        (lambda s: sweep(s, [7], check=lambda trace: {}["x"]), "raised KeyError.*seed=7"),
+        (lambda s: s.run([Crash("db", at=1)]), r"run\(seed=1, faults="),
+        (lambda s: s.with_operations("db", ()), "there is no client 'db'"),
         (lambda s: sweep(lambda seed: s), "takes a Scenario"),
         (lambda s: sweep(Scenario("s", {"n": Node()}, 100)), "no checks; pass one"),
         (lambda s: Loss("a", "b", at=10), r'Loss\(0\.5, "a", "b", at=10\)'),
         (lambda s: faults.Delay("a", "b"), r'Delay\(20, "a", "b", at=10\)'),
-        (lambda s: Schedule((Crash,)), 'in quotes, as in "Crash"'),
         (lambda s: Schedule(nodes="bd")(s, 0), "there is no bd;"),
     ],
 )
@@ -310,9 +339,16 @@ def test_a_slip_is_told_what_to_write(call, advice):
 
 def test_the_obvious_spellings_work():
     s = store(Store)
-    assert hunt(s, 500).runs == sweep(s, 500).runs == 500
+    assert hunt(s, 500, faults=[Loss]).runs == sweep(s, 500).runs == 500
     assert Schedule("Crash", 2, "db")(s, 1) == Schedule(("Crash",), (2, 2), ("db",))(s, 1) != ()
     assert hunt(replace(store(Forgetful), checks=linearizable))
-    assert str(hunt(replace(s, checks=iter([linearizable])), 20)).startswith(PASSED["hunt"])
+    assert str(hunt(replace(s, checks=iter([linearizable])), 20, faults=())).startswith(
+        PASSED["hunt"]
+    )
+    assert Schedule(Crash) == Schedule([Crash]) == Schedule("Crash")
+    assert hunt(s, 9, lambda scenario, seed: faults.Pause("db", 5, 1)).ok
+    write = Op("write", "x", 1, "db")
+    for operations in (write, iter([write])):
+        assert len(s.with_nodes(app=Client(operations=operations)).run().history()) == 1
     two = bank(Teller, MONEY)
     assert Schedule(nodes="ab")(two, 3) == Schedule(nodes=("a", "b"))(two, 3)

@@ -31,7 +31,7 @@ def test_a_check_that_the_caller_named_keeps_that_name() -> None:
 
 
 def test_a_hunt_reports_the_label_and_one_seed() -> None:
-    assert str(hunt(IDLE, seeds=[7])).splitlines() == [
+    assert str(hunt(IDLE, seeds=[7], faults=())).splitlines() == [
         "The check “a readable name” failed after 1 run. It failed.",
         "The simplified scenario reproduces the failure with seed 7 and no faults.",
     ]
@@ -43,7 +43,9 @@ class Leader(Node):
 
 
 def test_a_hunt_that_finds_nothing_says_what_it_checked() -> None:
-    result = hunt(replace(IDLE, nodes={"a": Leader}, checks=(one_leader,)), seeds=range(3))
+    result = hunt(
+        replace(IDLE, nodes={"a": Leader}, checks=(one_leader,)), seeds=range(3), faults=()
+    )
     assert str(result) == (
         "No violation found in 3 runs of 'idle'. Checked: one leader per term. "
         "The nodes sent 0 messages. No faults were injected."

@@ -71,9 +71,9 @@ def test_the_fix_holds_in_200_of_200_seeds_and_only_the_fix_does():
     assert mended.runs == 200
     assert len(broken.failing) > len(better.failing) > 0
     assert str(mended) == (
-        "The check “linearizable” failed in 0 of 200 runs (0.0%; 95% confidence interval 0.0% to "
-        "1.9%). The scenario's other checks were not run; pass one as check=. 600 of 800 "
-        "operations succeeded (read and write). In 200 runs, some were unfinished at the end."
+        "One of the checks “linearizable”, “reads are fresh” and “versions never go back” failed "
+        "in 0 of 200 runs (0.0%; 95% confidence interval 0.0% to 1.9%). 600 of 800 operations "
+        "succeeded (read and write). In 200 runs, some were unfinished at the end."
     )
 
 

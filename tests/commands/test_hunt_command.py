@@ -38,12 +38,26 @@ def test_it_finds_nothing_in_the_mended_twin_and_exits_with_0(capsys):
     )
 
 
-def test_it_says_if_nothing_was_tested_and_still_exits_with_0(capsys):
+def test_a_hunt_that_tested_nothing_exits_with_2(capsys):
     words = ["hunt", "consensus", "--variant", "counts old terms", "--seeds", "1"]
-    assert cli.main(words) == 0
+    assert cli.main(words) == 2
     assert "counts old terms: Nothing was tested, because" in capsys.readouterr().out
-    assert cli.main([*words, "--json"]) == 0
-    assert json.loads(capsys.readouterr().out)[0]["sentence"].startswith("Nothing was tested")
+    assert cli.main([*words, "--json"]) == 2
+    [result] = json.loads(capsys.readouterr().out)
+    assert (result["status"], result["found"]) == ("undecided", False)
+
+
+@pytest.mark.parametrize(
+    ("variant", "code", "status"), [("R+W>N", 0, "ok"), ("R+W<=N", 1, "violated")]
+)
+def test_the_exit_status_follows_the_verdict(capsys, variant, code, status):
+    assert cli.main(["hunt", "quorum", "--variant", variant, "--seeds", "30", "--json"]) == code
+    assert json.loads(capsys.readouterr().out)[0]["status"] == status
+
+
+def test_a_path_is_no_system(capsys, tmp_path):
+    assert cli.main(["hunt", str(tmp_path / "mine.py")]) == 2
+    assert "there is no system" in capsys.readouterr().err
 
 
 def test_json_can_be_read_and_its_faults_made_again(capsys):

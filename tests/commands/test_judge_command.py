@@ -6,6 +6,7 @@ import io
 from pathlib import Path
 
 import pytest
+from small_bank import Forgetful, store
 
 from dsviz.check.linearizability import Budget
 from dsviz.commands.cli import main
@@ -40,8 +41,9 @@ def judge(*paths: Path | str, budget: Budget | None = None) -> tuple[int, list[s
 
 def test_a_line_a_file(tmp_path: Path):
     good, stale = saved(tmp_path / "good.jsonl", GOOD), saved(tmp_path / "stale.jsonl", STALE)
+    assert judge(good)[0] == 0
     assert judge(good, stale) == (
-        0,
+        1,
         [
             f"{good}: linearizable (2 operations, 2 clients)",
             f"{stale}: not linearizable: B read 1 after A had read 2: once a read has returned a "
@@ -70,7 +72,7 @@ def test_one_operation_and_none(tmp_path: Path):
     assert out == [f"{one}: linearizable (1 operation, 1 client)"]
     assert err == [f"{none}: the history has no client operations, so there is nothing to check"]
     assert status == 2
-    assert judge() == (0, [], [])
+    assert judge() == (2, [], [])
 
 
 def test_jepsen_gives_a_client_a_new_number_after_an_unknown_outcome(tmp_path: Path):
@@ -100,7 +102,7 @@ def test_undecided_names_the_budget(tmp_path: Path):
     ops += [op(12, "w", "write", 0, 0, 1), op(13, "r", "read", None, 200, 201, 9)]
     path = saved(tmp_path / "hard", ops)
     status, out, err = judge(path, budget=Budget(steps=5, configurations=4))
-    assert (status, err) == (0, [])
+    assert (status, err) == (2, [])
     assert out == [f"{path}: undecided (budget: 5 steps, 4 configurations)"]
 
 
@@ -108,7 +110,7 @@ def test_names_and_values_that_do_not_print_stay_on_one_line(tmp_path: Path):
     odd = Operation(0, "A\nB", "read", "k\ney", None, 0, 1, "ok", "v\n\ud800" * 40)
     path = saved(tmp_path / "a\nb", [odd])
     status, out, err = judge(path)
-    assert (status, err, len(out)) == (0, [], 1)
+    assert (status, err, len(out)) == (1, [], 1)
     assert out[0].isprintable()
     assert len(out[0]) < 600
 
@@ -117,7 +119,7 @@ def test_a_terminal_that_does_not_know_the_characters(tmp_path: Path, monkeypatc
     stale = saved(tmp_path / "stale.jsonl", STALE)
     raw = io.BytesIO()
     monkeypatch.setattr("sys.stdout", io.TextIOWrapper(raw, encoding="ascii"))
-    assert main(["judge", str(stale)]) == 0
+    assert main(["judge", str(stale)]) == 1
     assert b"A read x \\u2192 2" in raw.getvalue()
 
 
@@ -126,3 +128,48 @@ def test_it_prints_to_the_standard_streams(tmp_path: Path, capsys: pytest.Captur
     captured = capsys.readouterr()
     assert captured.out.endswith("linearizable (2 operations, 2 clients)\n")
     assert captured.err.endswith("does not exist; check the path\n")
+
+
+WRITE = "{:process 0, :type :invoke, :f :write, :value 1}\n"
+READ = "{:process 1, :type :invoke, :f :read}\n{:process 1, :type :ok, :f :read, :value %d}\n"
+
+
+def judge_text(tmp_path, text):
+    (tmp_path / "history.edn").write_text(text, encoding="utf-8")
+    status, out, err = judge(tmp_path / "history.edn")
+    return status, " ".join(out + err)
+
+
+@pytest.mark.parametrize("end", ["fail", "info", None])
+def test_a_history_in_which_nothing_succeeded_is_undecided(tmp_path, end):
+    status, said = judge_text(tmp_path, WRITE + (WRITE.replace("invoke", end) if end else ""))
+    assert status == 2
+    assert said.endswith("undecided (no operation succeeded, so nothing was tested)")
+
+
+@pytest.mark.parametrize(("read", "status"), [(1, 0), (2, 1)])
+def test_a_write_need_not_repeat_its_value(tmp_path, read, status):
+    text = WRITE + "{:process 0, :type :ok, :f :write}\n" + READ % read
+    assert judge_text(tmp_path, text)[0] == status
+
+
+@pytest.mark.parametrize(
+    ("line", "is_cut"),
+    [
+        ("# end", False),
+        ("{:process 0, :type :invoke, :f :write, :value 1/2}", False),
+        ("{:process 0, :type :invoke, :f :write, :val", True),
+        ('{:process 0, :type :invoke, :f :write, :value "a', True),
+    ],
+)
+def test_only_a_line_that_is_cut_off_is_called_truncated(tmp_path, line, is_cut):
+    status, said = judge_text(tmp_path, f"{WRITE}{WRITE.replace('invoke', 'ok')}{line}\n")
+    assert status == 2
+    assert "line 3 cannot be read" in said
+    assert ("truncated" in said) == is_cut
+
+
+def test_blank_lines_in_a_trace_are_skipped(tmp_path):
+    text = store(Forgetful).run().to_jsonl()
+    assert judge_text(tmp_path, "\n" + text.replace("\n", "\n\n")) == judge_text(tmp_path, text)
+    assert judge_text(tmp_path, text)[0] == 1

@@ -72,3 +72,21 @@ def test_a_later_or_damaged_run_gets_one_message(fields, message, replay):
     status, out, err = replay([changed(FIRST, **fields)])
     assert (status, out) == (2, "")
     assert message in err
+
+
+@pytest.mark.parametrize("start", ["", '{"dsviz": 1, "name": '])
+def test_deep_nesting_is_refused(tmp_path, capsys, start):
+    (tmp_path / "deep.json").write_text(start + "[" * 100_000)
+    assert main(["replay", str(tmp_path / "deep.json")]) == 2
+    assert len(capsys.readouterr().err.splitlines()) == 1
+
+
+@pytest.mark.parametrize(
+    "words", [["replay"], ["exam", "1", "--title", "T", "--student", "ada", "--secret"]]
+)
+def test_a_huge_file_is_refused_without_being_read(tmp_path, capsys, monkeypatch, words):
+    monkeypatch.chdir(tmp_path)
+    with open("huge", "wb") as file:
+        file.truncate(5 * 10**9)  # sparse
+    assert main([*words, "huge"]) == 2
+    assert "is larger than the limit of" in capsys.readouterr().err

@@ -8,13 +8,13 @@ from labtools import ROOT
 from marked import solution
 
 from dsviz import Client, Network, Node, Op, Scenario
+from dsviz.check.explorer.crash_points import crash_points
+from dsviz.check.explorer.recipes import SEEDS
 from dsviz.classroom.many import Settings, task_of
 from dsviz.commands.cli import main
 from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
-from dsviz.grading._search.crash_points import crash_points
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import last_hidden, thorough_lab
-from dsviz.grading._search.runs import SEEDS
 from dsviz.grading.lab import lab_named
 from dsviz.grading.run import Stopped, _OverLimit, run_check
 from dsviz.grading.source import compiled, executed

@@ -8,11 +8,11 @@ from marked import solution
 from search import find, replayed, wrong_answers
 
 from dsviz import Crash, Loss, Restart
+from dsviz.check.explorer.mutations import Observed
+from dsviz.check.explorer.recipes import SEEDS
 from dsviz.errors import DsvizError
 from dsviz.grading._diagnosis.blame import with_classes
 from dsviz.grading._search import FaultModel, backlogs, lost_kinds
-from dsviz.grading._search.mutations import Observed
-from dsviz.grading._search.runs import SEEDS
 from dsviz.grading.lab import lab_named
 from dsviz.grading.run import bounded
 from dsviz.grading.source import compiled, executed

@@ -8,13 +8,13 @@ from labtools import answers, guided_labs
 from marked import _marked, solution, told
 from search import OTHER_TIMES, REFERENCE_TIMES, failed_check, find, replayed, stored, wrong_answers
 
+from dsviz.check.explorer.model import STOPS
+from dsviz.check.explorer.mutations import Observed
 from dsviz.errors import DsvizError
 from dsviz.grading._diagnosis.blame import with_classes
 from dsviz.grading._search import Links, Nodes
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import Proposal, last_hidden, step_runs
-from dsviz.grading._search.model import STOPS
-from dsviz.grading._search.mutations import Observed
 from dsviz.grading.run import bounded, played
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission

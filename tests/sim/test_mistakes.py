@@ -48,7 +48,7 @@ def test_every_summary_of_a_run_reports_an_exception(handlers, error):
     assert error in repr(player)
     assert error in player._view["notice"]
     swept = sweep(scenario, range(3))
-    assert swept.raised == (0, 1, 2)
+    assert swept.failing == (0, 1, 2)
     assert error in repr(swept)
 
 

@@ -17,11 +17,9 @@ runs = [
     quorum_runs.sloppy_quorum().run(1),
     *(targets("consensus", "correct")[0].make(seed).run(seed) for seed in (1, 2, 4)),
 ]
-for path in sorted(pathlib.Path("tests/golden/found").glob("*.txt")):
-    for line in path.read_text(encoding="utf-8").splitlines():
-        if line.startswith("{"):
-            scenario, seed = recalled(json.loads(line))
-            runs.append(scenario.run(seed))
+for line in pathlib.Path("tests/released/found-runs-75bfdb57.jsonl").read_bytes().splitlines():
+    scenario, seed = recalled(json.loads(line))
+    runs.append(scenario.run(seed))
 print(*[run.digest() for run in runs])
 """
 

@@ -54,5 +54,5 @@ def test_a_timer_carries_a_copy(run):
 
 def test_the_exhaustive_search_sees_the_same_timers():
     seen = set()
-    exhaust(scenario(), lambda view: seen.update(view["a"].seen), timers=5)
+    exhaust(scenario(), lambda view: not seen.update(view["a"].seen), timers=5)
     assert sorted(seen) == EXPECTED

@@ -2,22 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from dsviz._prose import counted
 from dsviz.check._evidence import NOTHING, Checks, Operations
 from dsviz.errors import listed
-from dsviz.trace import Event, Trace
-
-#: All that a check gets to see in an exhaustive search.
-CLIENT_EVENTS = frozenset({"invoke", "ok", "fail", "info"})
-USE_AN_INVARIANT = (
-    "In an exhaustive search, a check sees only the clients' operations. To check the nodes' "
-    'state, pass an invariant, such as lambda view: view["db"].balance >= 0.'
-)
 
 
 @dataclass
@@ -71,9 +62,9 @@ class Coverage:
         return [*self.checks.undecided(), *self.omissions, *self.operations.never_succeeded()]
 
 
-def unused_checks(checks: Iterable[Any], used: Sequence[Any], empty: Trace) -> list[str]:
+def unused_checks(checks: Iterable[Any], used: Sequence[Any]) -> list[str]:
     """Name the checks of a scenario that the search does not use."""
-    titles = [f"“{_title(check, empty)}”" for check in checks if check not in used]
+    titles = [f"“{_title(check)}”" for check in checks if check not in used]
     if not titles:
         return []
     return [
@@ -82,10 +73,8 @@ def unused_checks(checks: Iterable[Any], used: Sequence[Any], empty: Trace) -> l
     ]
 
 
-def _title(check: Any, empty: Trace) -> str:
-    with suppress(Exception):  # it was written for the trace of a whole run
-        return str(check(empty).title)
-    return str(getattr(check, "__name__", type(check).__name__))
+def _title(check: Any) -> str:
+    return str(getattr(check, "name", None) or getattr(check, "__name__", type(check).__name__))
 
 
 def unknown_timers(timers: Any, nodes: Iterable[Any]) -> list[str]:
@@ -103,33 +92,3 @@ def unknown_timers(timers: Any, nodes: Iterable[Any]) -> list[str]:
         f"No node has the timer {listed(map(repr, unknown))}, so that limit had no effect. "
         f"The timers are {listed(map(repr, known))}."
     ]
-
-
-def needs_more_than_operations(check: Callable[[Trace], Any], nodes: dict[str, str]) -> bool:
-    """Whether a check looks for any event but the clients', and so would always find nothing."""
-    asked: set[Any] = set()
-
-    class Kind(str):
-        """Notes each kind of event that it is compared with."""
-
-        __hash__ = str.__hash__
-
-        def __eq__(self, other: object) -> bool:
-            asked.add(other)
-            return False
-
-        def __ne__(self, other: object) -> bool:
-            return not self == other
-
-    class Probe(Trace):
-        def select(
-            self, what: Any = None, node: Any = None, kind: Any = None, *_: Any, **__: Any
-        ) -> list[Event]:
-            asked.update([what] if isinstance(what, str) else what or ())
-            asked.update(["deliver"] if kind else [])
-            return []
-
-    row = (0.0, 0, Kind("probe"), next(iter(nodes)), None, None, None, -1)
-    with suppress(Exception):  # what it has asked for until then still counts
-        check(Probe("probe", 0, 10.0, nodes, (), [row]))
-    return not asked <= CLIENT_EVENTS

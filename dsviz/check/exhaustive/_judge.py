@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-import dis
-from collections.abc import Callable, Iterator
+import reprlib
+from collections.abc import Callable
 from contextlib import suppress
-from itertools import pairwise
-from types import FunctionType
 from typing import Any
 
 from dsviz.check._evidence import Finding, Operations, verdict_of
-from dsviz.check.exhaustive._coverage import USE_AN_INVARIANT, Coverage, needs_more_than_operations
+from dsviz.check.exhaustive._coverage import Coverage
+from dsviz.check.exhaustive._operations_only import USE_AN_INVARIANT, NotRecorded, OperationsOnly
 from dsviz.check.exhaustive.search import Search, View
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
@@ -32,9 +31,7 @@ class Judge:
     ) -> None:
         self._search, self._invariants, self._checks = search, invariants, checks
         self._is_default = is_default
-        self._blind = [needs_more_than_operations(one, search.world.roles) for one in checks]
         self._titles = [named(one) for one in invariants]
-        self._no_return = [_cannot_fail(one) for one in invariants]
         self._pasts: dict[int, str | None] = {}
         self._holding: set[int] = set()  # invariants that have held, which saves counting again
         self.used = (*invariants, *checks)
@@ -63,7 +60,7 @@ class Judge:
         return self._pasts[past]
 
     def _of_invariant(self, position: int, said: Any, unseen: str) -> str | None:
-        if isinstance(said, str):
+        if isinstance(said, str) and said:
             return said
         name = self._titles[position]
         if isinstance(said, Verdict):
@@ -71,13 +68,16 @@ class Judge:
                 return said.sentence
             finding = Finding.of(said)
             self.coverage.undecided_states += not said.ok
-        elif said is not None and not said:
+        elif not _is_boolean(said):
+            raise DsvizError(
+                f"invariants: “{name}” returned {reprlib.repr(said)}, but on every path it must "
+                "return True, False, a sentence that describes a violation, or a Verdict; wrap "
+                "several conditions in all(…)"
+            )
+        elif not said:
             return f"The invariant “{name}” does not hold."
-        elif isinstance(said, Iterator) or (isinstance(said, list | tuple | set) and False in said):
-            doubt = f"It returned a {type(said).__name__}, which is always true. Wrap it in all()."
-            finding = Finding(name, doubt, is_mistake=True)
         else:
-            finding = Finding(name, "It has no `return`." if self._no_return[position] else "")
+            finding = Finding(name)
         if unseen:
             finding = finding._replace(doubt=unseen, is_mistake=True)
         elif not finding.doubt:
@@ -89,21 +89,21 @@ class Judge:
         trace = self._search.pasts.trace(past)
         self.coverage.histories += 1
         self.coverage.operations.add(Operations.of(self._search.world.scenario, trace))
-        for number, is_blind in enumerate(self._blind):
-            verdict = self._verdict(self._checks[number], trace, is_blind)
+        for number, check in enumerate(self._checks):
+            verdict = self._verdict(check, OperationsOnly(trace))
             if verdict.status == "violated":
                 return verdict.sentence
             # A history that is too short to have anything to check is not a gap in the search.
             self.undecided += verdict.status != "ok" and not getattr(verdict, "_untested", "")
-            finding = Finding.of(verdict)
-            if is_blind:
-                finding = finding._replace(doubt=USE_AN_INVARIANT)
-            self.coverage.checks.add(len(self._invariants) + number, finding)
+            self.coverage.checks.add(len(self._invariants) + number, Finding.of(verdict))
         return None
 
-    def _verdict(self, check: Callable[[Trace], Any], trace: Trace, is_blind: bool) -> Verdict:
+    def _verdict(self, check: Callable[[Trace], Any], trace: Trace) -> Verdict:
         try:
             return verdict_of(check, trace)
+        except NotRecorded:
+            text = f"checks: “{named(check)}” needs more than it can see. {USE_AN_INVARIANT}"
+            raise DsvizError(text) from None
         except DsvizError as error:
             if self._is_default:
                 raise DsvizError(
@@ -111,33 +111,20 @@ class Judge:
                     f"linearizable, and that does not fit these ({error}); pass checks=() to "
                     "check only your invariants, or pass a check of your own"
                 ) from None
-            if is_blind:
-                text = f"checks: “{named(check)}” needs more than it can see. {USE_AN_INVARIANT}"
-                raise DsvizError(text) from None
             raise
         except AttributeError as error:
             if isinstance(error.obj, Trace) and error.name and hasattr(View, error.name):
                 raise _misplaced_invariant(check) from None
             raise
         except TypeError as error:
-            if "'Trace' object is not subscriptable" in str(error):
+            if "'OperationsOnly' object is not subscriptable" in str(error):
                 raise _misplaced_invariant(check) from None
             raise
 
 
-def _cannot_fail(invariant: Callable[..., Any]) -> bool:
-    """Whether a function returns only None, which means that it holds, and never raises."""
-    if not isinstance(invariant, FunctionType):
-        return False
-    for before, step in pairwise(dis.get_instructions(invariant)):
-        # Python 3.12 and 3.13 return a constant in one instruction.
-        returned = {"RETURN_VALUE": before, "RETURN_CONST": step}.get(step.opname)
-        is_none = returned and returned.opname.endswith("_CONST") and returned.argval is None
-        if step.opname == "RAISE_VARARGS" or (returned and not is_none):
-            return False
-        if step.opname == "RETURN_VALUE" and step.is_jump_target:  # as in `x or None`
-            return False
-    return True
+def _is_boolean(value: Any) -> bool:
+    """NumPy's Boolean is no `bool`, and is called that only since NumPy 2."""
+    return type(value).__name__ in ("bool", "bool_")
 
 
 def _explain_down_node(invariant: Callable[..., Any], view: View, error: Exception) -> None:
@@ -158,7 +145,7 @@ def _reject_check_of_traces(invariant: Callable[[Any], Any], view: View) -> None
     """Raise DsvizError if an invariant that has failed on a view works on a trace."""
     said = None
     with suppress(Exception):  # then the invariant's own error is the one to show
-        said = invariant(view.trace)
+        said = invariant(view._search.pasts.trace(view._search.past_of(view._state)))
     if isinstance(said, Verdict):
         raise DsvizError(
             f"invariants: “{said.title}” is a check of traces, but an invariant gets a view of "

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from dsviz.check._result import Result
 from dsviz.check.exhaustive._coverage import Coverage, unknown_timers, unused_checks
 from dsviz.check.exhaustive._judge import Judge as _Judge
 from dsviz.check.exhaustive._judge import named as _named
@@ -20,8 +21,10 @@ from dsviz.check.exhaustive.search import Limits, Search, Stopped, View
 from dsviz.check.exhaustive.world import Action, Bound, World
 from dsviz.check.linearizability import linearizable
 from dsviz.check.random_search.shrink import shrink
+from dsviz.check.shared_state import refusing_shared_state
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError
+from dsviz.sim.values import plain_number
 from dsviz.texts import progress_stream
 
 __all__ = ["Counterexample", "Explored", "View", "exhaust"]
@@ -32,16 +35,14 @@ _SHRINK_TRIES = 500
 
 
 @dataclass(frozen=True)
-class Explored:
+class Explored(Result):
     """What a search came to.
 
     `complete` is True when every state within the bounds was looked at. `states` counts different
     states of the whole cluster, `transitions` the steps between them, `depth` the longest shortest
     way, `handlers` the different local transitions (each is run twice, to see whether it does the
     same). `counterexample` is None when nothing is violated. `undecided` counts pasts of clients
-    that a judge could not decide.
-
-    The result is always true in an ``if``, so test ``result.verdict.ok``.
+    that a judge could not decide. Test ``result.ok``.
     """
 
     name: str
@@ -56,15 +57,19 @@ class Explored:
     counterexample: Counterexample | None
     _coverage: Coverage | None = field(default=None, repr=False, compare=False)
 
-    @property
-    def verdict(self) -> Verdict:
-        """``ok`` only after all states were seen and decided, and nothing was left unchecked."""
-        if self.counterexample is not None:
-            text = self.counterexample.sentence
-            return Verdict(self.name, "violated", text, self.counterexample.trace.duration)
+    def _violation(self) -> Verdict | None:
+        if self.counterexample is None:
+            return None
+        text = self.counterexample.sentence
+        return Verdict(self.name, "violated", text, self.counterexample.trace.duration)
+
+    def _is_conclusive(self) -> bool:
+        """Only after all states were seen and decided, and nothing was left unchecked."""
         has_gaps = self._coverage is not None and self._coverage.has_gaps()
-        status = "ok" if self.complete and not self.undecided and not has_gaps else "undecided"
-        return Verdict(self.name, status, str(self))
+        return self.complete and not self.undecided and not has_gaps
+
+    def _title(self) -> str:
+        return self.name
 
     def __str__(self) -> str:
         states, bounds = f"{self.states:,} states {self.begins}", f"Bounds: {self.bounds}."
@@ -101,8 +106,8 @@ def exhaust(
     """Search all states of a scenario's cluster, breadth first, and stop at the first violation.
 
     - `invariants` look at a `View` of each state: ``lambda view: view["r1"].x <= view["r2"].x``.
-      They hold when they return True or None; False or a sentence says that they do not. They
-      may also return a `Verdict`. A node that is down is None.
+      They hold when they return True; False or a sentence says that they do not. They may also
+      return a `Verdict`, and nothing else. A node that is down is None.
     - `checks` judge what the clients saw (default: `linearizable`, when there are clients).
       The scenario's own checks are not run unless they are passed here, and the result names them.
     - `timers`: how often each timer may fire at each node; one number for all, or a mapping from
@@ -125,7 +130,22 @@ def exhaust(
             "scenario: an exhaustive search has no clock, so it cannot use scheduled faults; "
             "pass dataclasses.replace(scenario, faults=()) and crashes=1 instead"
         )
-    search = Search(World(scenario, timers), Limits(crashes, power_losses, duplicates))
+    limits = Limits(*map(plain_number, (crashes, power_losses, duplicates)))
+    with refusing_shared_state(scenario):
+        return _explored(scenario, invariants, checks, timers, limits, stages, max_states, progress)
+
+
+def _explored(
+    scenario: Any,
+    invariants: Invariant | Iterable[Invariant],
+    checks: Check | Iterable[Check] | None,
+    timers: Bound | Mapping[str, Bound],
+    limits: Limits,
+    stages: Sequence[Callable[[View], Any]],
+    max_states: int,
+    progress: bool,
+) -> Explored:
+    search = Search(World(scenario, timers), limits)
     judge = _Judge(search, _each(invariants), _history_checks(scenario, checks), checks is None)
     show = _Progress(scenario.name) if progress else None
     state, taken = search.start()[0], []
@@ -146,9 +166,8 @@ def exhaust(
         found = search.run(state, judge, max_states, show or _quiet, judge.looks_at)
     if show:
         show.close()
-    empty = search.pasts.trace(0)
     judge.coverage.has_messages = any(one.what == "message" for one in search.world.envelopes)
-    judge.coverage.omissions += unused_checks(scenario.checks, judge.used, empty)
+    judge.coverage.omissions += unused_checks(scenario.checks, judge.used)
     judge.coverage.omissions += unknown_timers(timers, scenario.nodes.values())
     begins = "; then ".join(_named(goal) for goal in stages)
     begins = begins and f"reachable after these stages ({begins})"
@@ -199,7 +218,11 @@ def _sentence(why: Any) -> str:
 
 
 def _each(value: Any) -> tuple:
-    return (value,) if callable(value) else tuple(value)
+    every = (value,) if callable(value) or isinstance(value, str) else tuple(value)
+    for one in every:
+        if not callable(one):
+            raise DsvizError(f"{one!r} is no invariant or check; pass the function itself")
+    return every
 
 
 def _history_checks(scenario: Any, checks: Check | Iterable[Check] | None) -> tuple[Check, ...]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from dsviz.check.exhaustive._operations_only import OperationsOnly
 from dsviz.check.exhaustive.freezing import thaw
 from dsviz.trace import Trace
 
@@ -41,6 +42,10 @@ class Pasts:
                 self._events.append((*self._events[past], *events))
             self._after[past, events] = number
         return number
+
+    def for_checks(self, past: int) -> Trace:
+        """Return this past as a trace that refuses to be asked for other events."""
+        return OperationsOnly(self.trace(past))
 
     def trace(self, past: int) -> Trace:
         """Return a run with this past and nothing else: the clients' events, 10 ms apart."""

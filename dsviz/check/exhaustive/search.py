@@ -49,7 +49,7 @@ class View:
     @property
     def trace(self) -> Trace:
         """A trace with nothing but the events of the clients."""
-        return self._search.pasts.trace(self._search.past_of(self._state))
+        return self._search.pasts.for_checks(self._search.past_of(self._state))
 
     @property
     def history(self) -> Any:

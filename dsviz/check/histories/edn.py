@@ -21,6 +21,7 @@ _TOKEN = re.compile(
     )""",
     re.VERBOSE | re.DOTALL,
 )
+_SPACE = re.compile(r"(?:[\s,]++|;[^\n]*+)*+")
 _ATOMS = {"nil": None, "true": True, "false": False}
 _CLOSING = {"[": "]", "(": ")", "{": "}", "#{": "}"}
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", '"': '"', "\\": "\\"}
@@ -44,7 +45,11 @@ class Unreadable(ValueError):
 
     def __init__(self, line: int, reason: object) -> None:
         super().__init__(str(reason))
-        self.line = line
+        self.line, self.reason = line, reason
+
+
+class Unclosed(ValueError):
+    """The text ends inside a value."""
 
 
 def parse(text: str) -> Any:
@@ -84,17 +89,17 @@ def each(text: str, loose: bool = False) -> Iterator[tuple[int, Any]]:
     With `loose`, anything that Clojure prints in an exception is accepted, and a bare word becomes
     a `Symbol`. Raises `Unreadable`.
     """
-    kind, token, _, after = _token(text, 0)
+    kind, token, _, after = _token_on_its_line(text, 0)
     around = token if kind == "open" and token in "[(" else ""
     at, line, counted = after if around else 0, 1, 0
     while True:
-        kind, token, begin, after = _token(text, at)
+        kind, token, begin, after = _token_on_its_line(text, at)
         line, counted = line + text.count("\n", counted, begin), begin
         try:
             if kind == "end" and not around:
                 return
             if kind == "end":
-                raise ValueError(f"{around} is not closed")
+                raise Unclosed(f"{around} is not closed")
             if kind == "discard":
                 _, at = _inner(text, after, 0)
                 continue
@@ -107,13 +112,20 @@ def each(text: str, loose: bool = False) -> Iterator[tuple[int, Any]]:
         yield line, value
 
 
+def _token_on_its_line(text: str, at: int) -> tuple[str, str, int, int]:
+    try:
+        return _token(text, at)
+    except ValueError as error:
+        raise Unreadable(text.count("\n", 0, _SPACE.match(text, at).end()) + 1, error) from None
+
+
 def _token(text: str, at: int) -> tuple[str, str, int, int]:
     """Return (kind, token, where it begins, where it ends)."""
     match = _TOKEN.match(text, at)
     if match is None or match.lastgroup is None:
-        rest = text[at:].lstrip(" \t\r\n,")[:20]
+        rest = text[_SPACE.match(text, at).end() :][:20].partition("\n")[0]
         if '"' in rest[:1]:
-            raise ValueError("a string is missing its closing quotation mark")
+            raise Unclosed("a string is missing its closing quotation mark")
         raise ValueError(f"{rest!r} is not a valid value")
     kind = match.lastgroup
     return kind, match[kind], match.start(kind), match.end()
@@ -159,13 +171,13 @@ def _collection(bracket: str, text: str, at: int, depth: int, loose: bool) -> tu
     items: list[Any] = []
     while True:
         if _token(text, at)[0] == "end":
-            raise ValueError(f"{bracket} is not closed")
+            raise Unclosed(f"{bracket} is not closed")
         item, at = _value(text, at, depth + 1, loose)
         if isinstance(item, _Closed):
             break
         items.append(item)
     if item.bracket != _CLOSING[bracket]:
-        raise ValueError(f"{bracket} is not closed, but {item.bracket} follows")
+        raise Unclosed(f"{bracket} is not closed, but {item.bracket} follows")
     if bracket == "{":
         try:
             return _map(items), at

@@ -13,8 +13,8 @@ from __future__ import annotations
 import json
 import math
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from dsviz.check.histories import edn
@@ -23,7 +23,7 @@ from dsviz.errors import DsvizError
 
 TYPES = ("invoke", "ok", "fail", "info")
 COLUMNS = re.compile(r"(\S+)\s+:(\S+)\s+:(\S+)\s+(\S.*)")
-_CUT = "the line was truncated or edited; fix or delete it"
+_NO_VALUE = object()
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +47,32 @@ def edn_events(text: str) -> Iterator[Event]:
         for line, value in edn.each(text, loose=True):
             yield from _event(value, line)
     except edn.Unreadable as error:
-        raise DsvizError(f"line {error.line} cannot be read: {error}; {_CUT}") from None
+        raise _unreadable(error.line, error.reason) from None
+
+
+def _unreadable(line: int, reason: object) -> DsvizError:
+    """Only a value that is never closed shows that the file is damaged."""
+    advice = "write it as a number, a string, a keyword, nil, or a collection of those"
+    if isinstance(reason, edn.Unclosed):
+        advice = "the line was truncated or edited; fix or delete it"
+    return DsvizError(f"line {line} cannot be read: {reason}; {advice}")
+
+
+def with_values(events: Iterable[Event]) -> Iterator[Event]:
+    """Give a successful write that does not repeat its value the one that it was invoked with."""
+    invoked: dict[str, Any] = {}
+    for event in events:
+        if event.type == "invoke":
+            invoked[event.process] = event.value
+        if event.value is not _NO_VALUE:
+            yield event
+        elif event.f in ("read", "get"):
+            raise DsvizError(
+                f"line {event.line}: a successful read without :value is not supported; add what "
+                "it returned, or :value nil if that was nothing"
+            )
+        else:
+            yield replace(event, value=invoked.get(event.process))
 
 
 def json_events(text: str) -> Iterator[Event]:
@@ -110,20 +135,15 @@ def _event(value: Any, line: int) -> Iterator[Event]:
     # Exceptions are full of symbols, but in these fields a bare word is a damaged value.
     symbol = edn.first_symbol(tuple(value.get(name) for name in (*needed, "value")))
     if symbol is not None:
-        raise DsvizError(
-            f"line {line} cannot be read: {symbol[:20]!r} is not a valid value; {_CUT}"
-        )
-    if value["type"] == "ok" and "value" not in value:
-        raise DsvizError(
-            f"line {line} has no :value; the line was truncated or edited, so fix or delete it"
-        )
+        raise _unreadable(line, f"{symbol[:20]!r} is not a supported value")
+    given = value.get("value", _NO_VALUE if value["type"] == "ok" else None)
     time = value.get("time")
     if time is not None and not (isinstance(time, (int, float)) and math.isfinite(time)):
         raise DsvizError(f"line {line}: :time must be a number of nanoseconds; fix the line")
     error = value.get("error")
     more = {str(name): part for name, part in value.items() if name not in _FIRST}
     yield Event(
-        line, str(value["process"]), str(value["type"]), str(value["f"]), value.get("value"),
+        line, str(value["process"]), str(value["type"]), str(value["f"]), given,
         None if time is None else time / 1e6, None if error is None else str(error), None, more,
     )  # fmt: skip
 
@@ -153,5 +173,5 @@ def in_columns(line: str, number: int, form: str = FORM) -> Iterator[Event]:
         if reason and kind not in ("fail", "info") and not annotated:
             raise ValueError(f"unexpected text after the value: {reason[:20]!r}")
     except ValueError as error:
-        raise DsvizError(f"line {number} cannot be read: {error}; {_CUT}") from None
+        raise _unreadable(number, error) from None
     yield Event(number, process, kind, f, value, error=reason.lstrip(":") or None)

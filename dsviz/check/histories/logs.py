@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 from typing import Any
 
-from dsviz.check.histories.events import TYPES, Event, edn_events, log_events
+from dsviz.check.histories.events import TYPES, Event, edn_events, log_events, with_values
 from dsviz.check.histories.keys import with_keys
 from dsviz.check.histories.reading import NO_EFFECT, NOT_EQUAL, Reading, read_first
 from dsviz.check.model import Model, misfit
@@ -47,7 +47,7 @@ def assembled(events: Iterable[Event], reading: Reading) -> tuple[History, Model
     cas, a register for each key. `read_first` infers a register's initial value. As in Jepsen, what
     failed did not happen, and that is all that a failed cas says.
     """
-    events = with_keys(list(events), reading.key)
+    events = with_keys(list(with_values(events)), reading.key)
     registers = {event.f for event in events} <= cas_register().operations
     model = cas_register() if registers else key_value("")
     log = Log(model.operations, model)

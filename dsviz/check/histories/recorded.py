@@ -175,7 +175,8 @@ def _from_trace(text: str, head: dict[str, Any]) -> History:
         )
     try:
         trace = Trace.from_jsonl(text)
-        for number, row in enumerate(trace.rows, 2):
+        numbers = [number for number, line in enumerate(text.splitlines(), 1) if line.strip()]
+        for number, row in zip(numbers[1:], trace.rows, strict=True):
             _check_row(row, number)
         return trace.history()
     except (ValueError, KeyError, TypeError, AttributeError, IndexError) as error:

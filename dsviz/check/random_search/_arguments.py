@@ -2,48 +2,68 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sized
 from typing import Any
 
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.errors import DsvizError
+from dsviz.sim.faults import Fault
+from dsviz.sim.values import plain_number
 
 _HUNT = "hunt(scenario, range(200), Schedule())"
 
 
 def seeds_of(seeds: Any) -> Iterable[int]:
     """Return the seeds. A number stands for that many."""
-    if isinstance(seeds, int):
+    if isinstance(seeds := plain_number(seeds), int):
         return range(seeds)
     if isinstance(seeds, Schedule):
         raise DsvizError(f"seeds: a Schedule is the third argument of hunt, so write {_HUNT}")
     if not isinstance(seeds, Iterable) and not hasattr(seeds, "__getitem__"):
         raise DsvizError(f"seeds={seeds!r} must be a range or a list, such as range(200)")
-    found: Iterable[int] = seeds
-    return found
+    if isinstance(seeds, range):
+        return seeds
+    plain: Iterable[int] = map(_seed, seeds)
+    return list(plain) if isinstance(seeds, Sized) else plain
+
+
+def _seed(seed: Any) -> Any:
+    if isinstance(seed, Fault | type):
+        raise DsvizError("seeds: the second argument is the seeds, so write faults=[Crash]")
+    return plain_number(seed)
 
 
 def check_schedules(schedules: Any) -> None:
     """Raise DsvizError unless this is None, or makes the faults of a run."""
     if schedules is Schedule:
         raise DsvizError(f"schedules: the parentheses after Schedule are missing, so write {_HUNT}")
-    if schedules is not None and not callable(schedules):
+    if schedules is not None and (not callable(schedules) or isinstance(schedules, type)):
         raise DsvizError(
             f"schedules={schedules!r} must be a Schedule or a function of a scenario and a seed; "
             "to add fixed faults, pass scenario.branch(*faults) as the scenario"
         )
 
 
-def sweep_check(scenario: Any, check: Any) -> Any:
-    """Return the one check of a sweep: the given one, or the scenario's first."""
-    if callable(scenario):
-        raise DsvizError("scenario: sweep takes a Scenario, not a function; use hunt for that")
+def checks_of(check: Any) -> tuple[Any, ...]:
+    """Return the argument `check`, which is one check or several."""
     if isinstance(check, Schedule):
-        raise DsvizError(f"check: sweep adds no faults; for random ones, write {_HUNT}")
-    if check is None and not scenario.checks:
-        raise DsvizError(
-            "check: the scenario has no checks; pass one, for example check=linearizable"
-        )
-    if check is not None and not callable(check):
-        raise DsvizError(f"check={check!r} must be one check; call sweep once for each")
-    return scenario.checks[0] if check is None else check
+        raise DsvizError(f"check: a Schedule is no check; for random faults, write {_HUNT}")
+    if check is None:
+        return ()
+    checks = (*check,) if isinstance(check, Iterable) and not isinstance(check, str) else (check,)
+    for one in checks:
+        if not callable(one):
+            raise DsvizError(
+                f"check: {one!r} is not a check; pass the function itself, as in check=linearizable"
+            )
+    return checks
+
+
+def require_schedule(**options: object) -> None:
+    """Raise DsvizError for an option that is set, although the search is the guided one."""
+    for name, is_set in options.items():
+        if is_set:
+            raise DsvizError(
+                f"{name} needs a schedule, because without one each run depends on the earlier "
+                f"ones; write {_HUNT[:-1]}, {name}=…)"
+            )

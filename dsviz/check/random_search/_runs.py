@@ -9,10 +9,9 @@ from typing import Any, NamedTuple
 from dsviz._prose import counted
 from dsviz.check._evidence import NOTHING, Checks, Finding, Operations
 from dsviz.check.random_search.found import runs_of
-from dsviz.trace import Trace, _exception_note, _exceptions
+from dsviz.trace import CLIENT_EVENTS, Trace
 
 _MESSAGES = ("deliver", "drop", "flight")
-_COUNTED = frozenset({"invoke", "ok", "fail", "info", "crash"})
 
 
 class Run(NamedTuple):
@@ -20,8 +19,6 @@ class Run(NamedTuple):
 
     findings: tuple[Finding, ...]
     operations: Operations
-    exception: str  # a sentence about the first one that a handler raised
-    error: str | None  # the traceback of the first, even if it is an injected DiskError
     messages: int  # how many were sent; counted only in a run without operations
     has_faults: bool
     is_lossy: bool  # its network loses or duplicates messages without any fault
@@ -32,7 +29,7 @@ class Run(NamedTuple):
     def of(cls, scenario: Any, trace: Trace, verdicts: Iterable[Any], faults: Sequence[Any]) -> Run:
         """Describe a run. `faults` are those that the search relies on."""
         # One pass over all events, because a search does this for every run.
-        rows = [row for row in trace.records if row[2] in _COUNTED and type(row) is tuple]
+        rows = [row for row in trace.records if row[2] in CLIENT_EVENTS and type(row) is tuple]
         brief = Trace(trace.name, trace.seed, trace.duration, trace.nodes, records=rows)
         operations = Operations.of(scenario, brief)
         if operations.kinds:
@@ -44,8 +41,6 @@ class Run(NamedTuple):
         return cls(
             findings=tuple(map(Finding.of, verdicts)),
             operations=operations,
-            exception=_exception_note(brief),
-            error=next((row[5] for row in _exceptions(brief)), None),
             messages=len(times),
             has_faults=bool(faults),
             is_lossy=bool(network and (network.loss or network.duplicate)),
@@ -58,24 +53,22 @@ class Runs:
     """What all the runs of a search have tested."""
 
     has_schedule: bool = False
+    scope: str = ""  # what a guided search allowed, and what it did not reach
     count: int = 0
     checks: Checks = field(default_factory=Checks)
     operations: Operations = field(default_factory=Operations)
-    exceptions: list[tuple[int, str]] = field(default_factory=list)  # with their seeds
     messages: int = 0
     with_faults: int = 0
     is_lossy: bool = False
     late: list[float] = field(default_factory=list)  # each `Run.idle_since`
     unfinished: int = 0
 
-    def add(self, seed: int, run: Run) -> None:
+    def add(self, run: Run) -> None:
         """Count a run."""
         self.count += 1
         for position, finding in enumerate(run.findings):
             self.checks.add(position, finding)
         self.operations.add(run.operations)
-        if run.exception:
-            self.exceptions.append((seed, run.exception))
         self.messages += run.messages
         self.with_faults += run.has_faults
         self.is_lossy |= run.is_lossy
@@ -89,16 +82,20 @@ class Runs:
         If nothing was tested, the result is left out.
         """
         if reason := self.untested():
-            return _joined(f"{NOTHING}, because {reason}", self.raised())
-        doubts = *self.checks.undecided(), *self.operations.never_succeeded()
-        return _joined(*doubts, *result, self.raised(), self._work(), self._faults())
+            return f"{NOTHING}, because {reason}"
+        return _joined(*self._doubts(), *result, self._work(), self.scope or self._faults())
+
+    def is_conclusive(self) -> bool:
+        """Return whether runs without a violation amount to a pass."""
+        return not self.untested() and not self._doubts()
+
+    def _doubts(self) -> list[str]:
+        return [*self.checks.undecided(), *self.operations.never_succeeded()]
 
     def untested(self) -> str:
         """Return why nothing was tested and what to do about it, or ""."""
         if not self.count:
             return "`seeds` is empty. Pass some, such as range(200)."
-        if len(self.exceptions) == self.count:
-            return "a handler raised an exception in every run. Fix that first."
         idle = self.operations.none_succeeded(
             "Start them before the end of the run, or make the run longer.",
             "that the reply arrives before the client's timeout and the end of the run",
@@ -106,16 +103,6 @@ class Runs:
         if idle or self.checks.decided:
             return idle
         return _joined("no check was ever decided.", *self.checks.undecided())
-
-    def raised(self) -> str:
-        """Return where a handler first raised an exception, or ""."""
-        if not self.exceptions:
-            return ""
-        seed, exception = self.exceptions[0]
-        some = f"In {runs_of(len(self.exceptions))}, a node stopped because of its own code."
-        return _joined(
-            some if len(self.exceptions) < self.count else "", f"Seed {seed}: {exception}"
-        )
 
     def _work(self) -> str:
         if not self.operations.kinds:

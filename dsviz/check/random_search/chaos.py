@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from dataclasses import MISSING, dataclass, fields
+from numbers import Integral
 from random import Random
 from typing import Any
 
@@ -43,7 +44,7 @@ _STOPPING = ("Crash", "PowerLoss", "DiskFailure")
 class Schedule:
     """Makes a list of faults for a scenario and a seed: ``Schedule()(scenario, seed)``.
 
-    - `kinds`: names of fault classes; each fault is one of them, equally likely.
+    - `kinds`: fault classes or their names; each fault is one of them, equally likely.
     - `count`: (fewest, most) faults, or one number; a restart belongs to its crash and is not
       counted.
     - `nodes`: whom they may hit (default: every node that is not a client). Links are those
@@ -70,13 +71,11 @@ class Schedule:
     recovery: float = 0.0
 
     def __post_init__(self) -> None:
-        if isinstance(self.kinds, str):
-            object.__setattr__(self, "kinds", (self.kinds,))
-        if isinstance(self.count, int):
+        kinds = (self.kinds,) if isinstance(self.kinds, str | type | Fault) else self.kinds
+        object.__setattr__(self, "kinds", tuple(getattr(one, "__name__", one) for one in kinds))
+        if isinstance(self.count, Integral):
             object.__setattr__(self, "count", (self.count, self.count))
         unknown = set(self.kinds) - set(EVERYTHING)
-        if classes := [kind.__name__ for kind in unknown if isinstance(kind, type)]:
-            raise DsvizError(f'kinds: give the names of the faults in quotes, as in "{classes[0]}"')
         if unknown or not self.kinds:
             raise DsvizError(
                 f"kinds={tuple(self.kinds)!r}: choose among the faults {listed(EVERYTHING)}"

@@ -6,39 +6,57 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from dsviz._prose import counted
+from dsviz.check._evidence import NOTHING
+from dsviz.check._result import Result
+from dsviz.check.random_search._changes import as_python, in_words
 from dsviz.check.random_search.reduce import operations_of
 from dsviz.check.verdict import Verdict
+from dsviz.errors import DsvizError
 from dsviz.trace import _names
 
 
 @dataclass(frozen=True)
-class Found:
+class Found(Result):
     """A run that violates a check, made small. True in an ``if``.
 
-    ``found.scenario.run(found.seed)`` is the run, ``Player(found.scenario, seed=found.seed)``
-    plays it. `runs` counts the runs up to the one that failed, in the order of the seeds, and
-    `shrink_runs` those it took to make it small. `minimal` says that no fault and no operation of
-    a client can be left out; it is False when the budget for shrinking ran out before that was
-    sure. `first_seed` is the seed that was found; shrinking may have moved to another one, `seed`,
-    under which a smaller part fails. `failing` are the seeds that fail (the first only, unless
-    all were counted or the smallest of several was wanted).
+    ``found.scenario.run(found.seed)`` is the run, ``Player(found)`` plays it, and `code` is Python
+    that repeats it. `runs` counts the runs up to the one that failed, and `shrink_runs` those it
+    took to make it small. `minimal` says that no fault, and no operation that the check can spare,
+    can be left out; it is False when the budget for shrinking ran out before that was sure.
+    `first_seed` is the seed that was found; shrinking may have moved to another one, `seed`, under
+    which a smaller part fails. `failing` are the seeds that fail (the first only, unless all were
+    counted or the smallest of several was wanted).
     """
 
     scenario: Any
     seed: int
-    verdict: Verdict
+    _failed: Verdict
     runs: int
     shrink_runs: int
     minimal: bool
     first_seed: int
     failing: tuple[int, ...] = ()
     undecided: tuple[int, ...] = ()
-    raised: tuple[int, ...] = ()
     original: Any = None  # the scenario as it was found, with all its faults
-    _raised: str = field(default="", repr=False, compare=False)  # about the other runs
+    _given: Any = field(default=None, repr=False, compare=False)  # the user's, for `first_seed`
+    _is_made_for_seed: bool = field(default=False, repr=False, compare=False)
+    _removable: str = field(default="", repr=False, compare=False)  # what simplifying has tried
+    _scope: str = field(default="", repr=False, compare=False)  # the faults that were allowed
 
     def __bool__(self) -> bool:
         return True
+
+    def _violation(self) -> Verdict:
+        return self._failed
+
+    def _for_a_test(self) -> str:
+        return f"{self}\n\nTo repeat the run:\n\n{self.code}"
+
+    @property
+    def code(self) -> str:
+        """Python that repeats the run from the `scenario` that was searched, as a test."""
+        made_for = self.first_seed if self._is_made_for_seed else None
+        return as_python(self.scenario, self._given, self.seed, made_for)
 
     @property
     def faults(self) -> tuple:
@@ -66,44 +84,49 @@ class Found:
             f"The simplified scenario reproduces the failure with seed {self.seed} and {needs}",
             *(f"  {_names.in_fault(cast, fault, article=True)}" for fault in faults),
         ]
+        if self._is_made_for_seed and self.first_seed != self.seed:
+            lines.append(f"The scenario is the one for seed {self.first_seed}.")
+        lines += in_words(self.scenario, self._given)
         if not self.minimal:
             lines.append("Simplification stopped at its run limit, so a smaller example may exist.")
-        elif self.size:
-            part = "fault or operation" if faults else "operation"
+        elif part := self._removable:
             lines.append(f"It is minimal: removing any {part} makes the failure disappear.")
-        return "\n".join([*lines, self._raised] if self._raised else lines)
+        return "\n".join(filter(None, [*lines, self._scope]))
 
     __repr__ = __str__
 
 
 @dataclass(frozen=True)
-class NotFound:
+class NotFound(Result):
     """No run violated a check, which proves nothing beyond these runs. False in an ``if``.
 
-    `undecided` are the seeds of runs that a judge could not decide within its budget, `raised`
-    those in which a node stopped because its own code raised an error, `error` the first of these
-    errors. Its text says what was tested, and opens with any reason to doubt it.
+    If nothing was tested, it raises DsvizError there instead. `undecided` are the seeds of runs
+    that a check could not decide. Its text says what was tested, and opens with any doubts.
     """
 
     scenario: Any
     runs: int
     undecided: tuple[int, ...]
-    raised: tuple[int, ...]
-    error: str | None = None
     checked: tuple[str, ...] = ()  # the titles of the checks
     random_faults: bool = False  # whether a schedule added faults to the runs
     _evidence: Any = field(default=None, repr=False, compare=False)  # a `_runs.Runs`
 
     def __bool__(self) -> bool:
+        if reason := self._evidence.untested():
+            raise DsvizError(f"{NOTHING}, because {reason}")
         return False
+
+    def _violation(self) -> None:
+        return None
+
+    def _is_conclusive(self) -> bool:
+        return self._evidence.is_conclusive()
 
     def __str__(self) -> str:
         name = getattr(self.scenario, "name", None)
         text = f"No violation found in {runs_of(self.runs)}" + (f" of {name!r}" if name else "")
         text += " with random faults." if self.random_faults else "."
         undecided = f"The result was undecided in {runs_of(len(self.undecided))}."
-        if self._evidence is None:
-            return text
         checked = self._evidence.checks.checked()
         return self._evidence.report(text, checked, undecided if self.undecided else "")
 

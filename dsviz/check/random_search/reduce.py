@@ -38,13 +38,15 @@ class Smaller:
     minimal: bool
 
 
-def smaller(scenario: Any, fails: Callable[[Any], bool], budget: int = 2_000) -> Smaller:
+def smaller(
+    scenario: Any, fails: Callable[[Any], bool], budget: int = 2_000, keeps_operations: bool = False
+) -> Smaller:
     """Return the smallest part of a failing scenario that was found to fail.
 
     `fails(candidate)` runs a candidate and tells whether it fails in the same way; it is called at
     most `budget` times. The scenario itself is taken to fail.
     """
-    search = _Search(fails, budget)
+    search = _Search(fails, budget, keeps_operations)
     best, before = scenario, None
     while best != before and search.left:  # shorter faults may make others dispensable
         before = best
@@ -118,7 +120,7 @@ def _lasting(faults: list) -> bool:
 def operations_of(node: Any) -> tuple:
     """Return the operations of a client that has a list of them (others decide as they go)."""
     ops = getattr(node, "operations", ())
-    return ops if isinstance(ops, tuple) and hasattr(node, "next_operation") else ()
+    return tuple(ops) if isinstance(ops, tuple | list) and hasattr(node, "next_operation") else ()
 
 
 def _with(client: Any, operations: list) -> Any:
@@ -130,8 +132,9 @@ def _with(client: Any, operations: list) -> Any:
 class _Search:
     """Counts the runs that the search takes."""
 
-    def __init__(self, fails: Callable[[Any], bool], budget: int) -> None:
+    def __init__(self, fails: Callable[[Any], bool], budget: int, keeps_operations: bool) -> None:
         self._fails, self._budget = fails, budget
+        self._keeps_operations = keeps_operations
         self.runs = 0
 
     @property
@@ -147,8 +150,10 @@ class _Search:
         tidy = reduced(scenario, tuple(parts))  # without restarts that recover from nothing
         if tidy.faults != scenario.faults and self.left and self.fails(tidy):
             scenario, parts = tidy, parts_of(tidy)
-        kept = shrink(parts, lambda some: self.fails(reduced(scenario, some)), self.left)
-        return scenario if len(kept) == len(parts) else reduced(scenario, kept)
+        fixed = tuple(part for part in parts if self._keeps_operations and part[0] != "fault")
+        parts = [part for part in parts if part not in fixed] if fixed else parts
+        kept = shrink(parts, lambda some: self.fails(reduced(scenario, (*some, *fixed))), self.left)
+        return scenario if len(kept) == len(parts) else reduced(scenario, (*kept, *fixed))
 
     def with_fewer_targets(self, scenario: Any) -> Any:
         """Let each fault that hits several nodes at once hit no more of them than it must."""

@@ -8,13 +8,14 @@ from statistics import fmean
 
 from dsviz.check import measures
 from dsviz.check.invariants import fresh_reads
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.trace import Trace
 
 GRACE_MS = 100  # how long after a commit the cache may still serve the old value
 _MESSAGES = ("deliver", "drop", "flight")
 
 
+@any_workload
 def fresh(trace: Trace) -> Verdict:
     """Check that reads are fresh. No client wrote the first price, so the player needs the tag."""
     verdict = fresh_reads(trace)

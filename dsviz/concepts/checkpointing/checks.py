@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from dsviz.check._outages import still_down
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.concepts.checkpointing.cluster import LENGTH, TASKS
 from dsviz.trace import Event, Trace
 
 _MESSAGES = ("deliver", "drop", "flight")
 
 
+@any_workload
 @labeled("state matches offset")
 def state_fits_position(trace: Trace) -> Verdict:
     """Judge: what the sink has counted is what stands before its position, at any time."""
@@ -37,6 +38,7 @@ def state_fits_position(trace: Trace) -> Verdict:
     return Verdict(name, "ok", f"All {now['offset']:,} records were counted exactly once.")
 
 
+@any_workload
 @labeled("last checkpoint survives")
 def last_checkpoint_is_there(trace: Trace) -> Verdict:
     """Judge: who starts again goes on from the last complete checkpoint, or a later one."""

@@ -8,7 +8,7 @@ from typing import Any
 
 from dsviz.check.election import one_leader
 from dsviz.check.linearizability import linearizable
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.concepts.consensus.cluster import _eager, _Seeker
 from dsviz.content._cast import Cast
 from dsviz.sim.faults import Crash, Cut, Fault, Partition, Restart
@@ -55,6 +55,7 @@ def _command(entry: Any) -> str:
     return f"{entry.key}={entry.value}" if entry.op == "write" else entry.op
 
 
+@any_workload
 def committed_entries_survive(trace: Trace) -> Verdict:
     """Judge: no leader sends an entry for an index at which another one was announced committed."""
     name = "commits are final"

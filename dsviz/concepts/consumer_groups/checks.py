@@ -5,12 +5,13 @@ They look at messages, at the offsets that the coordinator shows, and at what th
 
 from __future__ import annotations
 
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.trace import Trace
 
 _ARRIVES = ("deliver", "drop", "flight")
 
 
+@any_workload
 @labeled("one owner per partition")
 def one_assignee(trace: Trace) -> Verdict:
     """Judge: in one generation the coordinator gives a partition to one member at most."""

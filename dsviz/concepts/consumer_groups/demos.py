@@ -9,7 +9,7 @@ from itertools import pairwise
 from statistics import mean
 from typing import NamedTuple
 
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.concepts.consumer_groups.cluster import Database, _OffsetStore
 from dsviz.content._cast import Cast
 from dsviz.sim._figures import Figure, comparison
@@ -74,11 +74,13 @@ def billed(trace: Trace) -> str:
     return "some are billed twice" if _repeats(trace) else "each is billed once"
 
 
+@any_workload
 def _offsets_never_go_back(trace: Trace) -> Verdict:
     name = "offsets never go back"
     return _no_complaint(trace, "coord", "commit", name, "No offset moved backward.")
 
 
+@any_workload
 def _no_zombie_writes(trace: Trace) -> Verdict:
     name = "no zombie writes"
     verdict = _no_complaint(trace, "db", "write", name, "No old owner overwrote a result.")

@@ -8,11 +8,12 @@ from typing import Any
 from dsviz.check._goals import require, run
 from dsviz.concepts.cqrs import checks, demos
 from dsviz.sim.node import Node
+from dsviz.sim.values import plain_number
 
 
 def goal(rate: Any, service: Node, read_model: Node) -> str:
     """No lookup misses at this rate, and one does at the next."""
-    is_whole = isinstance(rate, int | float) and rate >= 1 and rate % 1 == 0
+    is_whole = isinstance(plain_number(rate), int | float) and rate >= 1 and rate % 1 == 0
     require(is_whole, f"The rate must be a whole number of events per second, not {rate!r}.")
 
     def missed(rate: float) -> int:

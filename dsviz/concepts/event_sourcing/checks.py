@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from dsviz._prose import counted
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.trace import Trace
 
 SENT = ("deliver", "drop", "flight")
@@ -25,6 +25,7 @@ def appended(trace: Trace) -> dict[str, list[tuple[float, Event]]]:
     return found
 
 
+@any_workload
 @labeled("no overdrafts")
 def no_debts(trace: Trace) -> Verdict:
     """Judge: no account was ever below zero."""

@@ -208,7 +208,7 @@ def _stays_removed(trace: Trace) -> Verdict:
         return verdict("undecided", "Alice has not removed anything.")
     item = removal.value
     text = f"{removal.process} removed the {item}, but Bob still sees it."
-    if damage := _undone(trace, name, removal, text):
+    if (damage := _undone(trace, name, removal, text)) is not None:
         return damage
     # An unanswered addition may arrive after the removal, and then it rightly stays.
     unsure = [op for op in history if op.value == removal.value and op.status != "ok"]

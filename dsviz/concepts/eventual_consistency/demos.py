@@ -213,7 +213,7 @@ def _both_changes_survive(trace: Trace) -> Verdict:
         if arrival.node in _informed(trace, milk, arrival):  # so it was meant for Bob's milk too
             lasting = [(op, text) for op, text in lasting if op is not milk]
     for op, text in lasting:
-        if op and (damage := _undone(trace, name, op, text)):
+        if op and (damage := _undone(trace, name, op, text)) is not None:
             return damage
     if not (milk and removal and bread):
         return verdict("undecided", "Some of the shoppers' changes have not been made.")

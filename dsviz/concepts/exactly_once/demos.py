@@ -11,7 +11,7 @@ from string import ascii_lowercase, ascii_uppercase
 from typing import Any, TypeVar
 
 from dsviz.check.random_search.chaos import Schedule
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.concepts.exactly_once.checks import _why_unread
 from dsviz.concepts.exactly_once.cluster import (
     BaseCoordinator,
@@ -47,6 +47,7 @@ def _repeated(values: Sequence[str]) -> str | None:
     return next((value for value in values if values.count(value) > 1), None)
 
 
+@any_workload
 def no_duplicates(trace: Trace) -> Verdict:
     """Check that the read_committed consumer never gets the same result twice."""
     name = "no duplicate results"
@@ -86,6 +87,7 @@ def _all_charged(trace: Trace) -> Verdict:
     return verdict("violated", text, trace.duration, entries=(("in", click),), tag="skipped")
 
 
+@any_workload
 def _no_gaps(trace: Trace) -> Verdict:
     name, read = "no skipped records", results(trace)
     last = max((value for value in read if value in ascii_uppercase), default="")

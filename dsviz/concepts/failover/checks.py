@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.check._outages import still_down
 from dsviz.check.measures import events_of
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.trace import Event, Trace
 from dsviz.trace._history import Operation
 
@@ -99,6 +99,7 @@ def verdict_on_lost(trace: Trace, gone: list[Operation]) -> Verdict:
     return Verdict(name, "violated", text, first.return_ms, events_of(trace, first.id), (first.id,))
 
 
+@any_workload
 @labeled("only one leader acks writes")
 def one_leader_acks(trace: Trace) -> Verdict:
     """Judge: when another database has begun to lead, the old one acknowledges nothing more."""

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dsviz.check._outages import still_down
 from dsviz.check.causes import _answer
 from dsviz.check.measures import events_of
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.concepts.immutability.cluster import CHAIR
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
@@ -22,6 +22,7 @@ def torn(trace: Trace) -> Iterator[Operation]:
     return (op for op in history if op.f == "read" and op.status == "ok" and op.result not in made)
 
 
+@any_workload
 @labeled("no torn reads")
 def offers_are_whole(trace: Trace) -> Verdict:
     """Judge: what a reader sees existed, as a whole, at some moment."""

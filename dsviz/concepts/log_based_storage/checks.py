@@ -7,7 +7,7 @@ from typing import Any
 
 from dsviz.check.causes import _answer
 from dsviz.check.measures import events_of
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.sim.faults import PowerLoss, Restart
 from dsviz.sim.kernel import Kernel
 from dsviz.sim.scenario import Scenario
@@ -18,6 +18,7 @@ _STORE = "s"
 _INDEX, _CUSTOMER = "t", "r"  # the playground's copy of the data, and its reader
 
 
+@any_workload
 @labeled("reads return the latest value")
 def newest_value_counts(trace: Trace) -> Verdict:
     """Judge: a read finds what was written last, or something whose outcome was still open."""
@@ -31,7 +32,8 @@ def newest_value_counts(trace: Trace) -> Verdict:
             text = text.replace("a read at", f"a read from {trace._name(_INDEX)} at")
         return Verdict(name, "violated", text, read.return_ms, events, ids, tag=tag)
     if doubt := _doubt(trace):
-        return _unread_damage(name, trace) or Verdict(name, "undecided", doubt)
+        damage = _unread_damage(name, trace)
+        return Verdict(name, "undecided", doubt) if damage is None else damage
     return Verdict(name, "ok", "Every read returned the latest value.")
 
 

@@ -9,6 +9,7 @@ from typing import Any
 from dsviz.check._goals import extra_test, require, run, safe_runs
 from dsviz.check.timeline import timeline
 from dsviz.concepts.offset_management import cluster, demos
+from dsviz.sim.values import plain_number
 from dsviz.trace import Trace
 
 
@@ -41,7 +42,7 @@ def _require_exact_commits(trace: Trace) -> None:
             committed = step.data.offset
             unfinished = next(offset for offset in count(first) if offset not in finished)
             said = f"At {step.time:,.0f} ms, the consumer commits {committed!r}"
-            is_offset = isinstance(committed, int) and committed >= 0
+            is_offset = isinstance(plain_number(committed), int) and committed >= 0
             require(is_offset, f"{said}, which is not an offset.")
             require(committed <= unfinished, f"{said}, so a crash would skip m{unfinished}.")
             repeated = " to ".join(dict.fromkeys([f"m{committed}", f"m{unfinished - 1}"]))

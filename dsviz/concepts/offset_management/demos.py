@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from dsviz.check._outages import still_down, unhealed
 from dsviz.check.random_search.chaos import Schedule
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.concepts.offset_management import pictures
 from dsviz.concepts.offset_management.cluster import (
     BaseConsumer,
@@ -177,6 +177,7 @@ def _skips(trace: Trace) -> Iterator[tuple[float, int, int, list[int]]]:
                 yield at, event, msg.offset, sorted(gone)
 
 
+@any_workload
 def nothing_is_skipped(trace: Trace) -> Verdict:
     """Check that the consumer never leaves an unprocessed record behind."""
     name = "nothing is skipped"

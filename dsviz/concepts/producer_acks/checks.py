@@ -8,7 +8,7 @@ from typing import Any
 
 from dsviz.check.causes import _answer
 from dsviz.check.measures import events_of
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.trace import Event, Trace
 from dsviz.trace._history import Operation
 
@@ -91,6 +91,7 @@ def acked_records_survive(trace: Trace) -> Verdict:
     return Verdict(name, "violated", text, at, events_of(trace, first.id), (first.id,))
 
 
+@any_workload
 @labeled("no duplicate records")
 def no_record_twice(trace: Trace) -> Verdict:
     """Judge: no record is in the log more than once."""

@@ -11,7 +11,7 @@ from statistics import fmean
 from typing import NamedTuple
 
 from dsviz.check._outages import unhealed
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.concepts.producer_batching.cluster import Application, Broker, TimedApplication, _Crowd
 from dsviz.content._cast import Cast
 from dsviz.sim._figures import Figure, comparison
@@ -94,7 +94,7 @@ def nothing_is_lost(trace: Trace) -> Verdict:
         before = outbox
     deleted = {record: at for record, at in deleted.items() if record not in before}
     name, how = "no record is lost", "deleted from the outbox"
-    if verdict := _loss(trace, name, deleted, how):
+    if (verdict := _loss(trace, name, deleted, how)) is not None:
         return verdict
     log = set(_log(trace))
     for record in deleted:
@@ -108,7 +108,8 @@ def _confirmed_records_kept(trace: Trace) -> Verdict:
     """Check that the log has every record whose callback has reported success."""
     name, confirmed = "no record is lost", {record: at for at, record in _confirmed_at(trace)}
     verdict = _loss(trace, name, confirmed, "confirmed to the application")
-    verdict = verdict or Verdict(name, "ok", "No confirmed record was lost.")
+    if verdict is None:
+        verdict = Verdict(name, "ok", "No confirmed record was lost.")
     return replace(verdict, label="confirmed records survive")
 
 
@@ -172,6 +173,7 @@ def _other_copy(trace: Trace, record: str) -> str:
     return ""
 
 
+@any_workload
 def in_order(trace: Trace) -> Verdict:
     """Check that the broker appended the batches in the order in which they were created."""
     name = "records stay in order"
@@ -384,6 +386,7 @@ def appended(trace: Trace) -> list[tuple[float, int]]:
     return [(at, ack.batch) for at, ack in _acks(trace) if hasattr(ack, "offset")]
 
 
+@any_workload
 def _no_duplicates(trace: Trace) -> Verdict:
     name = "no duplicate records"
     seen: dict[tuple[int, str], _Ack] = {}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import NamedTuple
 
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.trace import Trace
 
 RATE, BURST = 10, 5  # the limit that every client is promised
@@ -86,6 +86,7 @@ def _excess(trace: Trace, burst: int) -> list[_Excess]:
     return found
 
 
+@any_workload
 def within_limit(trace: Trace, burst: int = BURST, *, _total: bool = False) -> Verdict:
     """Check that Ann gets no more than the burst plus the rate, in any interval.
 

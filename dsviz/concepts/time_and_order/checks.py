@@ -8,7 +8,7 @@ from itertools import permutations
 from types import SimpleNamespace
 from typing import Any
 
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
 
@@ -67,6 +67,7 @@ def _ordered(
     return Verdict(name, "ok", f"The timestamps follow {name}.")
 
 
+@any_workload
 def causal_order(trace: Trace) -> Verdict:
     """Check that a post has a higher timestamp than those that its author wrote or read before."""
     done = [op for op in trace.history() if op.status == "ok"]
@@ -81,6 +82,7 @@ def causal_order(trace: Trace) -> Verdict:
     return _ordered(trace, "causal order", known, unrelated)
 
 
+@any_workload
 def real_time_order(trace: Trace) -> Verdict:
     """Check that a post has a higher timestamp than any that was acknowledged before it began."""
     unrelated = "No post was acknowledged before another began"

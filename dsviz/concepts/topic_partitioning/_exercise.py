@@ -7,6 +7,7 @@ from typing import Any
 
 from dsviz.check._goals import require
 from dsviz.concepts.topic_partitioning import demos
+from dsviz.sim.values import plain_number
 
 _HOT, _PARTITIONS, _HOT_RATE = "key-1", 12, 1250
 
@@ -23,7 +24,7 @@ def goal(producer: Any) -> str:
     second, first = deepcopy(producer), producer
     homes = {key: first.partition_for(key, 1) for key in demos._CROWD}
     for key, home in homes.items():
-        exists = isinstance(home, int) and 0 <= home < _PARTITIONS
+        exists = isinstance(plain_number(home), int) and 0 <= home < _PARTITIONS
         require(exists, f"{key} goes to partition {home!r}, but the partitions are 0 to 11.")
     sample = demos._CROWD[:40]
     for key in sample:

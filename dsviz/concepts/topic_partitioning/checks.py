@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from dsviz.check.verdict import Verdict, labeled
+from dsviz.check.verdict import Verdict, any_workload, labeled
 from dsviz.trace import Event, Trace
 
 
@@ -29,6 +29,7 @@ def disordered(trace: Trace) -> list[str]:
     return list(found)
 
 
+@any_workload
 @labeled("per-key order is preserved")
 def keys_in_order(trace: Trace) -> Verdict:
     """Judge: the records of each key are processed in the order in which they were sent."""

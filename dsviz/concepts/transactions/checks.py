@@ -11,7 +11,7 @@ from dsviz.check.serializability import (
     find_cycle,
     transactions,
 )
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.trace import Trace
 
 
@@ -30,6 +30,7 @@ def _committed(trace: Trace) -> list[Transaction]:
     return sorted((txn for txn in history.values() if txn.committed), key=lambda txn: txn.at or 0.0)
 
 
+@any_workload
 def is_serializable(trace: Trace) -> Verdict:
     """Check serializability, and outline the versions that the transactions of a cycle wrote."""
     history = _committed(trace)

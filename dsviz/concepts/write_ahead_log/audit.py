@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from functools import wraps
 from typing import Any
 
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 from dsviz.trace._history import Operation
@@ -157,6 +157,7 @@ def _operations_by_message(trace: Trace) -> dict[int, int]:
 _ARRIVES = ("deliver", "drop", "flight")
 
 
+@any_workload
 def nothing_lost(trace: Trace) -> Verdict:
     """Judge: every transfer that was acknowledged is in the accounts, whatever happened."""
     name = "acked transfers survive"
@@ -175,6 +176,7 @@ def nothing_lost(trace: Trace) -> Verdict:
     return Verdict(name, "ok", "Every audit found all acknowledged transfers.")
 
 
+@any_workload
 def books_balance(trace: Trace) -> Verdict:
     """Judge: the accounts hold together what they held at first, and none is below zero."""
     name = "the books balance"

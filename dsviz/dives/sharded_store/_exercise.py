@@ -7,6 +7,7 @@ from typing import Any
 
 from dsviz.check._goals import require, run
 from dsviz.dives.sharded_store import splitting
+from dsviz.sim.values import plain_number
 
 _GOAL = 155  # requests per second
 
@@ -16,7 +17,7 @@ def goal(stored_key: Callable[[int], Any], server: splitting.BaseServer) -> str:
     owners: dict[int, int] = {}
     for key in splitting.sequential():
         stored = stored_key(key)
-        is_valid = isinstance(stored, int) and 0 <= stored < splitting.KEYS
+        is_valid = isinstance(plain_number(stored), int) and 0 <= stored < splitting.KEYS
         require(
             is_valid, f"Key {key} becomes {stored!r}, which is not a whole number from 0 to 999."
         )

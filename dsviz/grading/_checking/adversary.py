@@ -14,6 +14,7 @@ from functools import partial
 from random import Random
 from typing import NamedTuple, Protocol
 
+from dsviz.check.explorer.model import INSTANT
 from dsviz.grading.lab import Case
 from dsviz.sim.faults import (
     Crash,
@@ -29,7 +30,6 @@ from dsviz.sim.faults import (
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-INSTANT = 0.001  # ms: a link fault this short hits only what is sent at that very moment
 FOLLOW_UP = 6  # a follow-up fault aims at one of this many next events of the node that was hit
 
 #: Returns the scenario with these faults, long enough for a last fault that is over at this time.

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from dsviz.grading._checking.adversary import INSTANT
+from dsviz.check.explorer.model import INSTANT
 from dsviz.sim.faults import Fault, Loss
 from dsviz.trace import Trace
 

@@ -9,9 +9,9 @@ from inspect import signature
 from math import inf
 from typing import TypeVar
 
+from dsviz.check.explorer.model import INSTANT
 from dsviz.check.liveness import last_fault
 from dsviz.check.verdict import Verdict
-from dsviz.grading._checking.adversary import INSTANT
 from dsviz.sim.faults import Crash, Delay, Duplicate, PowerLoss, Reorder, Restart
 from dsviz.sim.node import Client
 from dsviz.sim.scenario import Scenario

@@ -11,9 +11,9 @@ from dataclasses import replace
 from itertools import chain
 from typing import NamedTuple
 
+from dsviz.check.explorer.model import INSTANT
 from dsviz.check.random_search.reduce import without_idle_restarts
 from dsviz.check.verdict import Verdict
-from dsviz.grading._checking.adversary import INSTANT
 from dsviz.grading._diagnosis.outline import Method, Outline
 from dsviz.grading._feedback.evidence import SENT, Row, _ancestors, _effects, _handler
 from dsviz.grading.lab import Failure

@@ -8,10 +8,10 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator
 
+from dsviz.check.explorer.model import INSTANT
 from dsviz.check.verdict import Verdict
 from dsviz.check.words import shown
 from dsviz.errors import listed
-from dsviz.grading._checking.adversary import INSTANT
 from dsviz.grading._diagnosis.outline import Method, Outline
 from dsviz.grading._feedback.names import ARTICLE
 from dsviz.grading._feedback.requests import on_behalf_of_unanswered, sources_of_result

@@ -267,7 +267,7 @@ class Finder:
         runs.shrunk.clear()  # its keys do not tell which rules count
         reporter = Reporter(self._code, lambda failure: None)
         mark = run_check(self._lab, alone, classes, False, lambda: 0.0, runs=runs, author=reporter)
-        if not (mark.report and mark.counterexample and mark.trace and mark.verdict):
+        if mark.verdict is None or not (mark.report and mark.counterexample and mark.trace):
             return None
         story = f"{mark.report.violation} {mark.report.origin}".rstrip()
         return self._answer(story, check, mark.counterexample, mark.trace, mark.verdict)

@@ -1,5 +1,7 @@
 """Searches for a run in which a submission breaks a rule. See docs/search.md."""
 
+from dsviz.check.explorer.model import FaultModel, Links, Nodes, between
+from dsviz.check.explorer.recipes import starts
 from dsviz.grading._search.extremes import (
     PREFIXES,
     TIMES,
@@ -9,8 +11,7 @@ from dsviz.grading._search.extremes import (
     lost_kinds,
     odd_values,
 )
-from dsviz.grading._search.model import FaultModel, Links, Nodes, between
-from dsviz.grading._search.runs import Search, starts
+from dsviz.grading._search.runs import Search
 
 __all__ = [
     "PREFIXES",

@@ -1,167 +1,29 @@
-"""Chooses the runs of a search. It spends more of them where the submission does something rare."""
+"""The explorer, with the grader as its judge."""
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Hashable
-from dataclasses import dataclass
-from random import Random
+from collections.abc import Callable
 
-from dsviz.grading._search.crash_points import CrashPoint, crash_points, stopped_at
-from dsviz.grading._search.model import STOPS
-from dsviz.grading._search.mutations import Observed, Plan, signature
-from dsviz.grading._search.runs import LONGEST_RECIPE, NAME, SEEDS, Recipe, Search
+from dsviz.check.explorer.explorer import Explorer as BaseExplorer
+from dsviz.grading._search.runs import NAME, Search
 from dsviz.grading.lab import _LIMITS, Case, Check, Classes
 from dsviz.grading.run import judged
-from dsviz.sim.garbage import garbage_seldom
+from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
-MUTATED = 0.55  # the share of the runs that change an earlier one
-CORPUS = 40  # earlier runs that are kept for that
-CANDIDATES = 5  # mutations, of which the one whose type has been tried least is run
-CRASH_EVERY = 3  # one in so many runs stops a node at a crash point
-CALM_EVERY = 10  # of those runs, one in so many has no faults, and only supplies the points
-EXAMPLES = 6  # that are kept of each type of crash point
 
-
-@dataclass
-class _Entry:
-    recipe: Recipe
-    plan: Plan
-    seen: Observed
-    behavior: set[Hashable]
-    children: int = 0
-
-
-class Explorer:
-    """One search under way. `load` returns the classes for a run, and `recipe` is the next run."""
+class Explorer(BaseExplorer):
+    """One search of a lab under way."""
 
     def __init__(self, search: Search, load: Callable[[], Classes], seed: int) -> None:
-        self._search, self._load = search, load
+        super().__init__(search, load, seed, self._trace_if_passed)
         self._check = search.replaying(Check(NAME, 0, (), lambda classes, seeds: (), ()), ())
-        self._random = _stream(search, seed)
+        self._waived = search.waived
         self.cut_short = 0  # long runs that were not judged to their end
-        self._corpus: list[_Entry] = []
-        self._behaviors, self._changes = Counter[Hashable](), Counter[Hashable]()
-        self._points: dict[Hashable, list[tuple[Recipe, Plan, int, CrashPoint]]] = {}
-        self._can_stop, self._made = bool(search.model.options(STOPS)), 0
-        self.recipe, self._plan = self._new()
 
-    @garbage_seldom()
-    def passes(self) -> bool:
-        """Make the next run. If it passes, choose the one after it."""
-        search, plan = self._search, self._plan
-        scenario = search.scenario(self._load(), plan)
-        trace, verdict = judged(self._check, Case(NAME, scenario, plan.seed, waived=search.waived))
+    def _trace_if_passed(self, scenario: Scenario, seed: int) -> Trace | None:
+        trace, verdict = judged(self._check, Case(NAME, scenario, seed, waived=self._waived))
         if not verdict.ok:
-            return False
-        self._made += 1
-        self.cut_short += verdict.check == _LIMITS
-        if search.is_long:  # a few runs cover more if they have nothing in common
-            self.recipe, self._plan = self._new()
-            return True
-        behavior = _behavior(trace)
-        self._behaviors.update(behavior)
-        if len(self.recipe) < LONGEST_RECIPE:
-            seen = Observed.of(scenario, trace, search.probes)
-            self._corpus.append(_Entry(self.recipe, plan, seen, behavior))
-            is_new = any(self._behaviors[one] == 1 for one in behavior)
-            if self._can_stop and (not plan.faults or (is_new and self._random.random() < 0.3)):
-                self._collect_points(trace)
-        if len(self._corpus) >= 2 * CORPUS:
-            self._corpus = sorted(self._corpus, key=self._promise)[-CORPUS:]
-        self.recipe, self._plan = self._changed() or self._new()
-        return True
-
-    def _changed(self) -> tuple[Recipe, Plan] | None:
-        turn, between = divmod(self._made, CRASH_EVERY)
-        if between or not self._can_stop:
-            return self._mutation() if self._random.random() < MUTATED else None
-        return self._new(SEEDS) if turn % CALM_EVERY == 1 or not self._points else self._crash()
-
-    def _collect_points(self, trace: Trace) -> None:
-        """Keep a few points of each type in this run. Runs with faults add those of recoveries."""
-        alike: dict[Hashable, list[tuple[int, CrashPoint]]] = {}
-        for number, point in enumerate(crash_points(self._search.model, self._plan, trace), 1):
-            alike.setdefault(point.type, []).append((number, point))
-        for type, points in alike.items():
-            chosen = {"any": self._random.choice(points)}
-            if points[0][1].rank == 1:  # the first and the last often begin and end a phase
-                chosen |= {"first": points[0], "last": points[-1]}
-            for place, example in chosen.items():
-                examples = self._points.setdefault((type, place), [])
-                examples[:] = *examples[1 - EXAMPLES :], (self.recipe, self._plan, *example)
-
-    def _crash(self) -> tuple[Recipe, Plan] | None:
-        """Stop a node at the type of point that has been tried least."""
-        random = self._random
-
-        def tries(type: Hashable) -> float:
-            return (self._changes[type] + random.uniform(0.5, 1)) * self._points[type][0][-1].rank
-
-        type = min(self._points, key=tries)
-        self._changes[type] += 1
-        recipe, plan, number, point = random.choice(self._points[type])
-        seed = number * SEEDS + random.randrange(SEEDS)
-        plan = stopped_at(self._search.model, plan, point, Random(f"{seed}/mutation"))
-        return ((*recipe, seed), plan) if plan.change else None
-
-    def _promise(self, entry: _Entry) -> float:
-        rarity = sum(sorted(1 / self._behaviors[one] for one in entry.behavior))  # in a fixed order
-        return rarity / (1 + entry.children / 2)
-
-    def _new(self, lowest: int = 0) -> tuple[Recipe, Plan]:
-        seed = lowest + self._random.randrange(SEEDS)
-        return (seed,), self._search.first(seed)
-
-    def _mutation(self) -> tuple[Recipe, Plan] | None:
-        random = self._random
-        # The latest run often gets a turn, so that two or three faults can build on each other.
-        entry = self._corpus[-1]
-        if random.random() < 0.7:
-            entry = max(random.choices(self._corpus, k=3), key=self._promise)
-        entry.children += 1
-        seeds = random.sample(range(SEEDS), CANDIDATES)
-        plans = {seed: self._search.after(entry.plan, entry.seen, seed) for seed in seeds}
-        possible = [seed for seed in seeds if plans[seed].change is not None]
-        if not possible:
             return None
-        seed = min(possible, key=lambda one: self._changes[plans[one].change])
-        self._changes[plans[seed].change] += 1
-        return (*entry.recipe, seed), plans[seed]
-
-
-def _stream(search: Search, seed: int) -> Random:
-    return Random(f"{seed}/search/{search.name}")
-
-
-def long_recipes(search: Search, seed: int) -> list[Recipe]:
-    """Return the recipes that an explorer chooses for a search of long runs, in order."""
-    random = _stream(search, seed)
-    return [(random.randrange(SEEDS),) for _ in range(search.runs)]
-
-
-def _behavior(trace: Trace) -> set[Hashable]:
-    """Return the pairs of successive reactions of a run's nodes.
-
-    A reaction is an event with what its handler sent and wrote. That stands in for code coverage,
-    which would slow every run down, and differs between versions of Python.
-    """
-    effects: dict[int, set[Hashable]] = {}
-    handled = []
-    for _, seq, what, node, _, data, _, cause in trace.rows:
-        if what in ("deliver", "drop", "flight"):
-            effects.setdefault(cause, set()).add(signature(data))
-            if what == "deliver":
-                handled.append((seq, node, data.kind))
-        elif what == "write":
-            effects.setdefault(cause, set()).add(what)
-        elif what in ("timer", "start"):
-            handled.append((seq, node, data if isinstance(data, str) else what))
-    last: dict[str, Hashable] = {}
-    pairs: set[Hashable] = set()
-    for seq, node, event in handled:
-        reaction = (event, frozenset(effects.get(seq, ())))
-        pairs.add((trace.nodes[node], last.get(node), reaction))
-        last[node] = reaction
-    return pairs
+        self.cut_short += verdict.check == _LIMITS
+        return trace

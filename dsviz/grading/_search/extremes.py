@@ -9,11 +9,12 @@ from functools import partial
 from random import Random
 from typing import Any
 
+from dsviz.check.explorer.model import STOPS, FaultModel, Group, Links
+from dsviz.check.explorer.mutations import with_lost_kind
+from dsviz.check.explorer.recipes import DRAWS, Cluster, Start
+from dsviz.check.explorer.swarm import on_link, on_node, swarm, with_permanent
 from dsviz.errors import DsvizError
-from dsviz.grading._search.model import STOPS, FaultModel, Group, Links
-from dsviz.grading._search.mutations import with_lost_kind
-from dsviz.grading._search.runs import DRAWS, Cluster, Search, Start
-from dsviz.grading._search.swarm import on_link, on_node, swarm, with_permanent
+from dsviz.grading._search.runs import Search
 from dsviz.grading.lab import _LIMITS, Classes
 from dsviz.sim.faults import Delay, Fault
 from dsviz.sim.node import Client, Op

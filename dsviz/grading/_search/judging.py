@@ -6,10 +6,11 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
+from dsviz.check.explorer.explorer import long_recipes
+from dsviz.check.explorer.model import STOPS
+from dsviz.check.explorer.recipes import Recipe
 from dsviz.check.verdict import Verdict
-from dsviz.grading._search.explorer import long_recipes
-from dsviz.grading._search.model import STOPS
-from dsviz.grading._search.runs import Recipe, Search, crash_sample, sample
+from dsviz.grading._search.runs import Search, crash_sample, sample
 from dsviz.grading.lab import Check, Lab, Mark, with_classes_named
 
 SAMPLE = 8  # recipes of a lab that the judge always runs itself

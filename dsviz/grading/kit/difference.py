@@ -45,11 +45,11 @@ def difference(
     """
     said, known = _vocabulary(mine, nodes), _vocabulary(right, nodes)
     if 2 * len(said - known) > len(said):
-        return "" if verdict else answered_otherwise(mine, right, nodes)
+        return "" if verdict is not None else answered_otherwise(mine, right, nodes)
     passing = numbers_of_messages(nodes, mine, right)
     ours, theirs = deeds(mine, nodes, passing), deeds(right, nodes, passing)
     found: Iterable[Parting] = sorted(_partings(ours, theirs), key=_tidies_its_disk)
-    if verdict:
+    if verdict is not None:
         found = _decisive(mine, right, verdict, ours, theirs)
     parting = _leading_to(mine, operations, ours, theirs) or next(iter(found), None)
     if parting is None:

@@ -14,10 +14,11 @@ from importlib.machinery import SourceFileLoader
 from types import CodeType
 from typing import Any
 
+from dsviz.check.explorer.recipes import LONGEST_RECIPE, SEEDS, Recipe
 from dsviz.grading._lab_data.locations import folder_of
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import THOROUGH, Proposal
-from dsviz.grading._search.runs import LONGEST_RECIPE, SEEDS, Recipe, Search
+from dsviz.grading._search.runs import Search
 from dsviz.grading.lab import Lab
 from dsviz.grading.run import Stopped
 from dsviz.grading.sandbox.nursery import PACKAGE, Nursery

@@ -10,6 +10,7 @@ from functools import partial, wraps
 from typing import Any
 
 from dsviz.answers import keep
+from dsviz.check.shared_state import SharedState
 from dsviz.check.verdict import Verdict
 from dsviz.content._steps import Step, is_problem, progress_key
 from dsviz.errors import DsvizError
@@ -19,7 +20,6 @@ from dsviz.grading._feedback.reporter import Reporter, _step_of
 from dsviz.grading._in_kernel.dry_run import _holds_in_the_grader
 from dsviz.grading._in_kernel.given_code import update_given_code
 from dsviz.grading._in_kernel.program import without_markers
-from dsviz.grading._in_kernel.shared_state import SharedState
 from dsviz.grading._in_kernel.step_classes import Cells, defining_cells, relink, with_lab_names
 from dsviz.grading._lab_data import designs
 from dsviz.grading._lab_data.recording import guide_of, labels_of
@@ -124,7 +124,7 @@ def player_of(
 def counterexample_player(lab: Lab, mark: Mark) -> Player | None:
     """Return a player of a mark's failing run, which names the rule as the result above does."""
     case, trace, verdict = mark.counterexample, mark.trace, mark.verdict
-    if not (case and trace and verdict and practice._can_be_played(mark)):
+    if verdict is None or not (case and trace and practice._can_be_played(mark)):
         return None
 
     def named(found: Verdict) -> Verdict:

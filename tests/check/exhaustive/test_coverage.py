@@ -2,12 +2,15 @@
 
 from dataclasses import replace
 
+import numpy as np
 import pytest
 from small_bank import Doubling, Forgetful, Mute, Store, Teller, bank, store
 
 from dsviz import DsvizError, Node, Op, Verdict, exhaust, linearizable
 from dsviz.check.amounts import Conserved
 from dsviz.check.delivery import Delivery, operations
+from dsviz.check.invariants import fresh_reads
+from dsviz.check.sessions import read_your_writes
 
 NOTHING = "Nothing was tested, because "
 MONEY = Conserved("money", "balance", 200)
@@ -52,9 +55,9 @@ def test_an_undecided_invariant_is_not_a_pass():
 
 
 def test_a_check_of_the_scenario_that_is_not_used_is_named_first():
-    assert "Not checked: the scenario's “mine”" in str(exhaust(bank(Teller, bad)))
+    assert "Not checked: the scenario's “bad”" in str(exhaust(bank(Teller, bad)))
     result = exhaust(replace(store(Store), checks=(linearizable, bad)))
-    assert str(result).startswith("Not checked: the scenario's “mine”.")
+    assert str(result).startswith("Not checked: the scenario's “bad”.")
     assert result.verdict.status == "undecided"
     assert exhaust(store(Store)).verdict.ok
     assert exhaust(store(Forgetful)).verdict.status == "violated"
@@ -75,13 +78,21 @@ def looks_at(events):
         looks_at(lambda trace: trace.select(kind="credit")),
         looks_at(lambda trace: [event for event in trace if event.what == "deliver"]),
         looks_at(lambda trace: [row for row in trace.rows if row[2] in ("state", "log")]),
+        looks_at(lambda trace: trace.history() and trace.select("deliver", "db", "write")),
+        looks_at(lambda trace: trace.history() and trace.records),
+        looks_at(lambda trace: trace.select()),
+        looks_at(lambda trace: trace.faults),
+        looks_at(lambda trace: trace.transcript()),
+        looks_at(lambda trace: trace.to_jsonl()),
+        looks_at(lambda trace: trace.event(0)),
+        looks_at(lambda trace: trace),
     ],
 )
-def test_a_check_that_cannot_see_what_it_needs_does_not_pass(check):
-    result = exhaust(store(Store), checks=(linearizable, check))
-    assert "was never decided. In an exhaustive search, a check sees only" in str(result)
-    assert "Checked: linearizable." in str(result)
-    assert result.verdict.status == "undecided"
+def test_a_check_that_asks_for_more_than_the_operations_is_refused(check):
+    with pytest.raises(DsvizError, match="a check sees only the clients' operations"):
+        exhaust(store(Store), checks=(linearizable, check))
+    with pytest.raises(DsvizError, match="a check sees only the clients' operations"):
+        exhaust(store(Store), lambda view: check(view.trace))
 
 
 @pytest.mark.parametrize(
@@ -89,12 +100,19 @@ def test_a_check_that_cannot_see_what_it_needs_does_not_pass(check):
     [
         looks_at(lambda trace: trace.history()),
         looks_at(lambda trace: trace.select("ok")),
-        looks_at(lambda trace: [event for event in trace if event.what == "invoke"]),
+        looks_at(lambda trace: trace.select(("invoke", "fail"), "app")),
+        fresh_reads,
+        read_your_writes,
         Delivery(operations("write"), operations("read"), forbids=("invented",)),
     ],
 )
 def test_a_check_of_the_operations_passes(check):
-    assert exhaust(store(Store), checks=(linearizable, check)).verdict.ok
+    assert exhaust(store(Store), checks=(linearizable, check)).ok
+
+
+@pytest.mark.parametrize("check", [linearizable, fresh_reads, read_your_writes])
+def test_a_check_of_the_operations_fails(check):
+    assert exhaust(store(Forgetful), checks=check).verdict.status == "violated"
 
 
 def test_an_invariant_over_a_role_that_does_not_exist_does_not_pass():
@@ -160,36 +178,32 @@ def forgets_to_return(view):
     no_new_money(view)
 
 
-def returns_a_sentence(view):
-    if not no_new_money(view):
-        return "There is more money."
-    return None
-
-
-def asserts(view):
-    assert no_new_money(view)
-
-
 @pytest.mark.parametrize(
-    ("invariant", "reason"),
+    "invariant",
     [
-        (forgets_to_return, "It has no `return`."),
-        (lambda view: (view[name].balance < 0 for name in view), "a generator, which is always"),
-        (lambda view: [view[name].balance < 0 for name in view], "Wrap it in all()."),
+        forgets_to_return,
+        lambda view: (view[name].balance < 0 for name in view),
+        lambda view: [view[name].balance < 0 for name in view],
+        lambda view: {"a": view["a"].balance < 0},
+        lambda view: 1,
+        lambda view: "",
     ],
 )
-def test_an_invariant_that_cannot_fail_does_not_pass(invariant, reason):
-    result = exhaust(bank(Doubling), invariant)
-    assert str(result).startswith(NOTHING)
-    assert reason in str(result)
+def test_an_invariant_that_returns_anything_else_is_refused(invariant):
+    with pytest.raises(DsvizError, match="must return True, False, a sentence that describes"):
+        exhaust(bank(Teller), invariant)
 
 
 @pytest.mark.parametrize(
     "invariant",
-    [returns_a_sentence, asserts, lambda view: "More." if not no_new_money(view) else None],
+    [
+        lambda view: no_new_money(view) or "There is more money.",
+        lambda view: np.bool_(no_new_money(view)),
+    ],
 )
-def test_an_invariant_may_return_none_when_it_holds(invariant):
-    assert exhaust(bank(Teller), invariant).verdict.ok
+def test_an_invariant_may_return_a_sentence_or_numpys_boolean(invariant):
+    assert exhaust(bank(Teller), invariant).ok
+    assert exhaust(bank(Doubling), invariant).verdict.status == "violated"
 
 
 def test_an_invariant_that_reads_a_node_that_is_down_is_told_so():

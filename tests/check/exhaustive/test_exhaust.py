@@ -231,7 +231,7 @@ def test_quorums_that_do_not_meet():
 
 def test_identical_messages_are_two():
     heard = []
-    exhaust(small.twins(), lambda view: heard.append(view["b"].heard))
+    exhaust(small.twins(), lambda view: not heard.append(view["b"].heard))
     assert set(heard) == {0, 1, 2}
 
 
@@ -263,7 +263,7 @@ class Ticker(Node):
 def test_timers_fire_as_often_as_allowed(timers, most):
     ticks = set()
     result = exhaust(
-        Scenario("t", {"a": Ticker()}, 10), lambda v: ticks.add(v["a"].ticks), timers=timers
+        Scenario("t", {"a": Ticker()}, 10), lambda v: not ticks.add(v["a"].ticks), timers=timers
     )
     assert ticks == set(range(most + 1))
     assert (result.states, result.complete) == (most + 1, True)
@@ -274,7 +274,7 @@ def test_a_client_gives_up_only_where_that_is_asked_for():
 
     def look(view):
         statuses.update(op.status for op in view.history if op.returned is None)
-        statuses.update(row[2] for row in view.trace.rows)
+        return True
 
     exhaust(small.keeper(), look)
     assert "info" in statuses  # operations that have not ended yet
@@ -293,7 +293,7 @@ class Flusher(Node):
 
 def test_a_sync_in_the_background_ends_some_time():
     done = set()
-    result = exhaust(Scenario("f", {"a": Flusher()}, 10), lambda v: done.add(v["a"].done))
+    result = exhaust(Scenario("f", {"a": Flusher()}, 10), lambda v: not done.add(v["a"].done))
     assert done == {0, 1}
     assert result.states == 2
 

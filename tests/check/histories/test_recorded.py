@@ -231,7 +231,10 @@ READ = '{"type": "invoke", "op": 0, "process": "A", "f": "read", "key": "x", "va
         ),
         (EDN + "{:process 0, :type :invoke}", "line 7 is not a complete event"),
         (EDN + "{:process 0, :type :invoke, :f :pop}", "line 7: unknown operation 'pop'"),
-        (EDN + '{:process 0, :type :ok, :f :get, :key "x"}', "line 7 has no :value"),
+        (
+            EDN + '{:process 0, :type :ok, :f :get, :key "x"}',
+            "line 7: a successful read without :value",
+        ),
         (EDN + "{:process 0, :type :invoke, :f :get, :time :now}", "line 7: :time must be"),
         (EDN + "[1 2]", "line 7 is not a complete event"),
         # our own

@@ -10,7 +10,7 @@ from random import Random
 from histories_support import told
 from wgl import wgl
 
-from dsviz.check.linearizability import Budget, linearizable, refuting_window
+from dsviz.check.linearizability import Budget, judged, linearizable
 from dsviz.check.linearizability_search.parts import objects
 from dsviz.check.linearizability_search.race import Race
 from dsviz.check.model import Model
@@ -48,7 +48,7 @@ def test_few_steps_are_undecided_at_once():
     verdict = linearizable(hard(25), BARE, Budget(steps=1_000))
     assert verdict.status == "undecided"
     assert verdict.at is None
-    assert refuting_window(hard(25), BARE, Budget(steps=1_000)) == ()
+    assert judged(hard(25), BARE, Budget(steps=1_000)).window is None
     assert wgl(hard(25), BARE, 1_000) == "undecided"
 
 

@@ -106,10 +106,10 @@ def test_the_smallest_of_several_is_kept():
         hunt(target.make, [1], smallest_of=0)
 
 
-def test_without_schedules_it_finds_what_a_sweep_finds():
+def test_without_faults_it_finds_what_a_sweep_finds():
     scenario = quorum_runs.inversion("off", network="lnkd-disk")
     swept = sweep(scenario, range(60))
-    found = hunt(scenario, range(60), check=scenario.checks[0], count_all=True)
+    found = hunt(scenario, range(60), count_all=True, faults=())
     assert found.failing == swept.failing
 
 
@@ -127,15 +127,13 @@ def test_one_check_can_be_chosen_and_none_is_an_error():
         hunt(dataclasses.replace(scenario, checks=()), range(3))
 
 
-def test_undecided_runs_and_errors_of_nodes_are_told():
-    class Broken(Node):
-        def on_start(self):
-            raise ValueError("no luck")
+def test_undecided_runs_are_told():
+    def too_hard(trace):
+        return Verdict("?", "undecided", "Too hard.")
 
-    scenario = Scenario("broken", {"a": Broken()}, 10)
-    result = hunt(scenario, range(4), check=lambda trace: Verdict("?", "undecided", "Too hard."))
-    assert result.undecided == result.raised == (0, 1, 2, 3)
-    assert "ValueError: no luck" in str(result)
+    result = hunt(Scenario("idle", {"a": Node()}, 10), range(4), check=too_hard, faults=())
+    assert result.undecided == (0, 1, 2, 3)
+    assert "Too hard." in str(result)
 
 
 def test_a_budget_that_runs_out_is_told():

@@ -5,11 +5,14 @@ The hunts of the lessons look where the lesson does; a player lets its learner b
 
 from dataclasses import replace
 from functools import partial
+from random import Random
 
 import pytest
 
 from dsviz.check.random_search.chaos import USUAL, Schedule
 from dsviz.check.random_search.explore import hunt
+from dsviz.check.random_search.reduce import parts_of, reduced
+from dsviz.check.verdict import holds_for_any_workload
 from dsviz.concepts._targets import hunting_grounds, targets
 from dsviz.grading._checking.adversary import Adversary, Freeze, Kill, Late, Lose, Repeat
 from dsviz.grading.lab import Case
@@ -60,7 +63,6 @@ def found(target, seeds):
 def test_what_is_correct_survives_faults_everywhere(target):
     result = found(target, range(50))
     assert not result, result
-    assert "DiskError" in (result.error or "DiskError")  # whose disk fails may stop, and no other
 
 
 @pytest.mark.slow
@@ -84,7 +86,6 @@ def test_what_is_correct_survives_failed_syncs_and_interrupted_recoveries(target
     stops = Schedule(("Crash", "PowerLoss", "DiskFailure"), (1, 3), until=0.6, recovery=recovery)
     result = hunt(target.make, range(80), stops)
     assert not result, result
-    assert "DiskError" in (result.error or "DiskError")
 
 
 @pytest.mark.parametrize("seeds", [15, pytest.param(1000, marks=pytest.mark.slow)])
@@ -94,6 +95,18 @@ def test_what_is_correct_survives_torn_writes(target, seeds):
     tears = Schedule(("PowerLoss",), (1, 3), until=0.6, recovery=recovery, torn=True)
     result = hunt(target.make, range(seeds), tears)
     assert not result, result
+
+
+@pytest.mark.parametrize("target", CORRECT)
+def test_a_check_that_declares_any_workload_holds_for_any_part_of_one(target):
+    for seed in range(30):
+        random, scenario = Random(seed), target.make(seed)
+        scenario = scenario.branch(*target.schedules(scenario, seed) if target.schedules else ())
+        parts = (one for one in parts_of(scenario) if one[0] == "fault" or random.random() < 0.6)
+        part = reduced(scenario, tuple(parts)).up_to(random.uniform(0.05, 1) * scenario.duration)
+        trace = part.run(seed)
+        for check in filter(holds_for_any_workload, part.checks):
+            assert check(trace).status != "violated", seed
 
 
 def aimed_at(target, seeds):

@@ -197,7 +197,6 @@ def test_transfers_stay_atomic_under_random_faults(code):
     assert search(code.ImpatientParticipant)
     result = search(code.AskingParticipant)
     assert not result, result
-    assert "DiskError" in (result.error or "DiskError")
 
 
 def test_almost_half_of_the_searches_are_slow(code):

@@ -6,13 +6,13 @@ import pytest
 from labtools import guided_labs
 from marked import solution, told
 
+from dsviz.check.explorer.explorer import long_recipes
+from dsviz.check.explorer.recipes import SEEDS
 from dsviz.commands._grade_class import summary
 from dsviz.commands.grade import as_text
 from dsviz.grading import run
 from dsviz.grading._search import judging
-from dsviz.grading._search.explorer import long_recipes
 from dsviz.grading._search.judging import Proposal, last_hidden, thorough_lab, with_search
-from dsviz.grading._search.runs import SEEDS
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Mark, lab_named
 from dsviz.grading.source import compiled, executed

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
+from dsviz.check.explorer.model import end_of
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.concepts.consumer_groups.lab._assignment_properties import judge_shares
 from dsviz.concepts.consumer_groups.lab._cluster import BOUND, HEARTBEAT, SLOW_SYNC
@@ -15,7 +16,6 @@ from dsviz.concepts.consumer_groups.lab._coordinator_properties import (
 from dsviz.concepts.consumer_groups.lab._history import Book, acts, broken, count, ours, told
 from dsviz.concepts.consumer_groups.lab._invariants import SAVED, saves_before_announcing
 from dsviz.concepts.consumer_groups.lab._properties import FORM, hands_over, own_partitions
-from dsviz.grading._search.model import end_of
 from dsviz.grading.lab import Property
 from dsviz.trace import Trace
 

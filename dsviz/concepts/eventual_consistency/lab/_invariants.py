@@ -115,7 +115,9 @@ def replies_are_true(trace: Trace) -> Verdict:
     """Check every `ok` and `state` against the changes and merges before it."""
     sites = _Sites()
     for step in timeline(trace):
-        verdict = sites.overdue(step.time) or sites.follow(step)
+        verdict = sites.overdue(step.time)
+        if verdict is None:
+            verdict = sites.follow(step)
         if verdict is not None:
             return replace(verdict, label=LABELS.get(verdict.check, verdict.label))
     return Verdict(CART, "ok", "Every reply matched the changes that its replica had seen.")
@@ -168,7 +170,8 @@ class _Sites:
             request, token = self.open.pop(msg.re), _token(msg, "token")
             self.ready.pop(msg.re, None)
             check = self._read if request.kind == "read" else self._change
-            return check(step, request, token) or self._has_merged(step, token)
+            verdict = check(step, request, token)
+            return self._has_merged(step, token) if verdict is None else verdict
         return None
 
     def _receive(self, step: Step, msg: Message) -> None:

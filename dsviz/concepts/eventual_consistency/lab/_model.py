@@ -25,13 +25,16 @@ def follows_the_model(trace: Trace, vectors: bool = False, waits: bool = False) 
     """Check every answer, and optionally the version `vectors` and that a read `waits`."""
     model = _Model(vectors, waits)
     for step in timeline(trace):
-        verdict = model.overdue(step.time) or model.follow(step)
+        verdict = model.overdue(step.time)
+        if verdict is None:
+            verdict = model.follow(step)
         if verdict is not None:
             if step.node in model.restarted and verdict.check != invariants.PROMPT:
                 return replace(verdict, check=invariants.RESTORED)
             return replace(verdict, label=invariants.LABELS.get(verdict.check, verdict.label))
     passed = Verdict(invariants.NOT_LOST, "ok", "Every read showed its replica's changes.")
-    return model.overdue(trace.duration) or passed
+    overdue = model.overdue(trace.duration)
+    return passed if overdue is None else overdue
 
 
 def tags_are_kept(trace: Trace) -> Verdict:
@@ -122,7 +125,8 @@ class _Model:
             request = self.open.pop(step.data.re)
             self.ready.pop(request.id, None)
             check = self._read if request.kind == "read" else self._change
-            return check(step, request) or self._vector(step, "token")
+            verdict = check(step, request)
+            return self._vector(step, "token") if verdict is None else verdict
         return None
 
     def _crash(self, site: str) -> None:

@@ -7,6 +7,7 @@ from dataclasses import replace
 from functools import partial
 from random import Random
 
+from dsviz.check.explorer.model import end_of
 from dsviz.concepts.idempotence.lab import _invariants as invariants
 from dsviz.concepts.idempotence.lab._cluster import (
     APIS,
@@ -28,7 +29,6 @@ from dsviz.grading._search import (
     long_runs,
     odd_values,
 )
-from dsviz.grading._search.model import end_of
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Delay, Fault
 from dsviz.sim.node import Op

@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import combinations
 from random import Random
 
+from dsviz.check.explorer.recipes import Start
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.producer_acks.lab import _search_invariants as checks
 from dsviz.concepts.producer_acks.lab import _situations as situations
@@ -24,7 +25,6 @@ from dsviz.grading._search import (
     long_runs,
     odd_values,
 )
-from dsviz.grading._search.runs import Start
 from dsviz.grading.kit import Situation, promises
 from dsviz.grading.kit.declare import Cluster
 from dsviz.grading.lab import Classes

@@ -40,7 +40,8 @@ class _Replication(invariants.Replication):
     appended: dict[int, int] = field(default_factory=dict)  # the event, by the id of a `produce`
 
     def follow(self, step: Step) -> Verdict | None:
-        if found := super().follow(step) or self._answers(step):
+        found = super().follow(step)
+        if found is not None or (found := self._answers(step)) is not None:
             return found
         broker = self.brokers[step.node]
         if step.sends("records") and step.data.records:
@@ -109,7 +110,11 @@ class _Decisions(invariants.Decisions):
     unsynced: bool = False
 
     def follow(self, step: Step, saved: float) -> Verdict | None:
-        found = self._settles(step) or self._announces(step) or super().follow(step, saved)
+        found = self._settles(step)
+        if found is None:
+            found = self._announces(step)
+        if found is None:
+            found = super().follow(step, saved)
         if step.sends("role") and step.field("epoch") == (epoch := max(self.lists)):
             if len(self.lists[epoch]) >= invariants.MIN:
                 self.safe = set(self.lists[epoch])

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from random import Random
 
+from dsviz.check.explorer.model import end_of
 from dsviz.dives.ordering_service.lab._cluster import DESKS, Buyers, Wishes, cluster
 from dsviz.dives.ordering_service.lab._properties import BEFORE, LIMIT, money_is_right
 from dsviz.dives.ordering_service.lab._search_properties import (
@@ -23,7 +24,6 @@ from dsviz.grading._search import (
     long_outages,
     long_runs,
 )
-from dsviz.grading._search.model import end_of
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Cut, Delay, Duplicate, Fault, Loss, Pause, PowerLoss, Reorder, Restart
 from dsviz.sim.node import Op

@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import pairwise
 from random import Random
 
+from dsviz.check.explorer.recipes import Start
 from dsviz.dives.replicated_database.lab import _search_properties as own
 from dsviz.dives.replicated_database.lab._cluster import MONITORS, SERVERS, WITHIN, App, _database
 from dsviz.dives.replicated_database.lab._properties import INVARIANTS
@@ -26,7 +27,6 @@ from dsviz.grading._search import (
     odd_values,
     starts,
 )
-from dsviz.grading._search.runs import Start
 from dsviz.grading.kit import promises
 from dsviz.grading.lab import Classes
 from dsviz.grading.properties import no_errors

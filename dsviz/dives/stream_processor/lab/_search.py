@@ -8,6 +8,7 @@ from functools import partial
 from math import inf
 from random import Random
 
+from dsviz.check.explorer.model import ON_LINKS, end_of
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.dives.lab_messages import steps
 from dsviz.dives.stream_processor.lab._cluster import (
@@ -37,7 +38,6 @@ from dsviz.grading._search import (
     long_runs,
     starts,
 )
-from dsviz.grading._search.model import ON_LINKS, end_of
 from dsviz.grading.kit import Situation
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Crash, Cut, DiskStall, Fault, Loss, PowerLoss, Restart

@@ -6,6 +6,8 @@ from collections import Counter
 from dataclasses import replace
 from random import Random
 
+from dsviz.check.explorer.model import end_of
+from dsviz.check.explorer.recipes import Start
 from dsviz.check.timeline import timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consensus.lab._cluster import SERVERS
@@ -33,8 +35,6 @@ from dsviz.grading._search import (
     long_runs,
     odd_values,
 )
-from dsviz.grading._search.model import end_of
-from dsviz.grading._search.runs import Start
 from dsviz.grading.lab import Classes
 from dsviz.sim.faults import Crash, Delay, Fault, Partition, Pause, PowerLoss, Restart
 from dsviz.sim.network import Network

@@ -7,11 +7,11 @@ from dataclasses import replace
 from math import inf
 from random import Random
 
+from dsviz.check.explorer.model import ON_LINKS
+from dsviz.check.explorer.recipes import Cluster, Start
 from dsviz.check.verdict import Verdict
 from dsviz.grading._checking.budgets import internal_messages
 from dsviz.grading._search import Links, Nodes, Search, between, long_outages, long_runs
-from dsviz.grading._search.model import ON_LINKS
-from dsviz.grading._search.runs import Cluster, Start
 from dsviz.grading.properties import no_errors
 from dsviz.problems._faults import LONGEST_MS, UNTIL_MS, fault_model, search
 from dsviz.problems._nodes import SERVERS

@@ -11,10 +11,9 @@ from random import Random
 from string import digits
 from typing import NamedTuple
 
-from dsviz.grading._checking.adversary import INSTANT
-from dsviz.grading._search.model import STOPS, FaultModel, end_of
-from dsviz.grading._search.mutations import NO_DIGITS, Plan, signature
-from dsviz.grading._search.swarm import on_link, on_node
+from dsviz.check.explorer.model import INSTANT, STOPS, FaultModel, end_of
+from dsviz.check.explorer.mutations import NO_DIGITS, Plan, signature
+from dsviz.check.explorer.swarm import on_link, on_node
 from dsviz.trace import Trace
 
 RECOVERY = 10  # after the last fault, in which a node's start can be interrupted too

@@ -1,13 +1,14 @@
-"""Draws the faults of a new run, without looking at the submission. Times are in ms."""
+"""Draws the faults of a new run, without looking at the nodes. Times are in ms."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from random import Random
 from string import digits
 from typing import TypeVar
 
-from dsviz.grading._search.model import NOISE, STOPS, FaultModel, Group, Link, Links, Nodes, end_of
+from dsviz.check.explorer.model import NOISE, STOPS, FaultModel, Group, Link, Links, Nodes, end_of
 from dsviz.sim.faults import (
     Crash,
     Cut,
@@ -49,6 +50,34 @@ def swarm(model: FaultModel, random: Random) -> list[Fault]:
         faults = with_permanent(model, faults, _before_recovery(model, faults, random), random)
     if not model.since and random.random() < 0.5:
         faults[:0] = _late_starts(model, random)
+    return faults
+
+
+def storm(model: FaultModel, random: Random) -> list[Fault]:
+    """Return noise on all the links of a group, with many quick restarts and changing partitions.
+
+    A bug that needs a rare order of many messages is out of reach of a few aimed faults.
+    """
+    faults: list[Fault] = []
+    since, until = model.since, model.until + random.choice((0, model.longest))
+    for group, kind in model.options(NOISE):
+        if isinstance(group, Links) and random.random() < (
+            0.6 if "Reorder" in group.kinds else 0.15
+        ):
+            ms, share = model.duration(group, random), random.choice((0.15, 0.3, 0.5))
+            links = _some_links(group.pairs, random) if kind == "Delay" else group.pairs
+            faults += (on_link(kind, link, since, until - since + 1, ms, share) for link in links)
+    if (stops := model.options(STOPS)) and random.random() < 0.5:
+        group, kind = random.choice(stops)
+        for _ in range(random.randint(2, 4 * MOST_IN_A_SERIES)):
+            node = _by_role(list(group.names), random)
+            faults += on_node(group, kind, node, random.randint(since, until), 1)
+    for group in model.links("Partition") if random.random() < 0.4 else ():
+        times = sorted(random.randint(since, until) for _ in range(random.randint(2, 8)))
+        for at, end in pairwise(times):
+            side = tuple(random.sample(group.names, random.randint(1, len(group.names) // 2)))
+            others = tuple(name for name in group.names if name not in side)
+            faults.append(Partition(side, others, at, max(1, min(end - at, group.longest))))
     return faults
 
 

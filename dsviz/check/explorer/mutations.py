@@ -1,4 +1,4 @@
-"""Changes a run by aiming at something that the submission did in it. Times are in ms."""
+"""Changes a run by aiming at something that a node did in it. Times are in ms."""
 
 from __future__ import annotations
 
@@ -8,9 +8,8 @@ from random import Random
 from string import digits
 from typing import Any, NamedTuple
 
-from dsviz.grading._checking.adversary import INSTANT
-from dsviz.grading._search.model import NOISE, STOPS, FaultModel, Links, end_of
-from dsviz.grading._search.swarm import on_link, on_node, with_permanent
+from dsviz.check.explorer.model import INSTANT, NOISE, STOPS, FaultModel, Links, end_of
+from dsviz.check.explorer.swarm import on_link, on_node, with_permanent
 from dsviz.sim.faults import Cut, Delay, Fault, Loss, Restart
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario

@@ -1,4 +1,4 @@
-"""What a lab's text allows to fail. Times are in ms."""
+"""What a search allows to fail. Times are in ms."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from dsviz.sim.faults import Delay, Fault, Reorder
 
 Link = tuple[str, str]
 
+INSTANT = 0.001  # ms: a link fault this short hits only what is sent at that very moment
 STOPS = ("Crash", "PowerLoss", "TornWrite")
 ON_NODES = (*STOPS, "Pause", "DiskStall")
 NOISE = ("Loss", "Delay", "Duplicate", "Reorder")
@@ -79,10 +80,10 @@ Group = Nodes | Links
 
 @dataclass(frozen=True)
 class FaultModel:
-    """The faults that a correct solution has to survive.
+    """The faults that a correct design has to survive.
 
     Faults begin from `since` to `until`, except that one may follow up on another. Many durations
-    are drawn near the lab's `timeouts`. A sync takes one of `sync_ms`, if that is given. `allows`
+    are drawn near the nodes' `timeouts`. A sync takes one of `sync_ms`, if that is given. `allows`
     can reject a list of faults, for a limit such as "at most one server is down at a time".
     """
 

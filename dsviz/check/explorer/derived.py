@@ -1,0 +1,84 @@
+"""Derives a search from nothing but a scenario. Times are in ms."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from math import inf
+from random import Random
+from typing import Any
+
+from dsviz.check.explorer.allowed import Allowed
+from dsviz.check.explorer.model import FaultModel
+from dsviz.check.explorer.mutations import Observed, Plan, mutated
+from dsviz.check.explorer.recipes import Classes, Search, Start
+from dsviz.check.explorer.swarm import storm
+from dsviz.check.explorer.timing import Timing
+from dsviz.sim.faults import Crash, Fault, Partition, PowerLoss, Restart
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import CLIENT_EVENTS
+
+READS = ("read", "get")
+
+
+@dataclass(frozen=True)
+class _Derived(Search):
+    def scenario(self, classes: Classes, plan: Plan) -> Scenario:
+        given = self.cluster(classes, plan.seed, 0)
+        fitting = (_fitted(fault, given) for fault in plan.faults)
+        faults = tuple(fault for fault in fitting if fault is not None)
+        return super().scenario(classes, plan._replace(faults=faults))
+
+
+def derived_search(
+    scenario_of: Callable[[int], Scenario], allowed: Allowed, timing: Timing, adds_reads: bool
+) -> Search:
+    """Return the search for a scenario. Its own faults come first in those of every run."""
+    model = FaultModel(allowed.groups(timing.longest), timing.until, timeouts=timing.timeouts)
+    schedules = allowed.schedules()
+
+    def cluster(classes: Classes, seed: int, over: float) -> Scenario:
+        scenario = scenario_of(seed)
+        faults = list(scenario.faults)
+        for number, schedule in enumerate(schedules):
+            nodes = tuple(name for name in schedule.nodes or () if name in scenario.nodes)
+            work = replace(scenario, duration=timing.until, faults=())
+            faults += replace(schedule, nodes=nodes)(work, seed * len(schedules) + number)
+        duration = max(scenario.duration, over + timing.recovery)
+        return replace(scenario, duration=round(duration), faults=tuple(faults))
+
+    mutation = partial(_following_the_work, timing)
+    storms = Start(cluster, lambda seed: storm(model, Random(f"{seed}/storm")), is_exact=True)
+    probes = READS if adds_reads else ()
+    return _Derived("hunt", cluster, model, (), 0, probes, (storms,), mutation=mutation)
+
+
+def _following_the_work(
+    timing: Timing, model: FaultModel, plan: Plan, seen: Observed, random: Random
+) -> Plan:
+    """A client that waits for a lost reply does its other work later, so aim there too."""
+    operations = seen.trace.select(CLIENT_EVENTS)[: 2 * (timing.operations + len(plan.requests))]
+    until = max([model.until, *(round(event.time) for event in operations[-1:])])
+    plan = plan._replace(horizon=max(plan.horizon, until + model.longest))
+    return mutated(replace(model, until=until), plan, seen, random)
+
+
+def _fitted(fault: Fault, scenario: Scenario) -> Fault | None:
+    """Return a fault without the nodes that this seed's scenario lacks, or has taken down."""
+    if isinstance(fault, Restart) and _is_down(fault.node, fault.at, scenario.faults):
+        return None
+    if all(name in scenario.nodes for name in fault.nodes):
+        return fault
+    if isinstance(fault, Partition):
+        a, b = (tuple(one for one in side if one in scenario.nodes) for side in (fault.a, fault.b))
+        return replace(fault, a=a, b=b) if a and b else None
+    return None
+
+
+def _is_down(node: str, at: float, faults: Sequence[Fault]) -> bool:
+    def last(kinds: Any) -> float:
+        earlier = (one for one in faults if isinstance(one, kinds) and one.at <= at)
+        return max((one.at for one in earlier if node in one.nodes), default=-inf)
+
+    return last(Crash | PowerLoss) > last(Restart)

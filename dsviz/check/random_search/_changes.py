@@ -1,0 +1,56 @@
+"""How a simplified run differs from the user's scenario, in words and as Python."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from dsviz.check.random_search.reduce import operations_of
+from dsviz.trace._history import request_text
+
+
+def in_words(small: Any, given: Any) -> list[str]:
+    """Return a line for the duration and for each client's operations, if they have changed."""
+    lines = []
+    if small.duration != given.duration:
+        lines.append(f"It lasts {small.duration:,g} ms instead of {given.duration:,g} ms.")
+    for client, operations in _changed_operations(small, given).items():
+        name = small._cast.get(client, {}).get("name", client)
+        lines.append(f"Operations of {name}: {'; '.join(map(_told, operations)) or 'none'}.")
+    return lines
+
+
+def as_python(small: Any, given: Any, seed: int, made_for: int | None) -> str:
+    """Return a test that repeats the run from `scenario`, a function if `made_for` is its seed."""
+    operations = _changed_operations(small, given)
+    has_other_checks = tuple(small.checks) != tuple(given.checks)
+    imports = ["Op"] * any(operations.values()) + ["faults"] * bool(small.faults)
+    lines = ["from dataclasses import replace"]
+    lines += [f"from dsviz import {', '.join(imports)}"] if imports else []
+    lines += ["", *_list("injected", [f"faults.{fault!r}" for fault in small.faults])]
+    start = "scenario" if made_for is None else f"scenario({made_for})"
+    changes = f"duration={small.duration!r}, faults=injected"
+    if has_other_checks:
+        names = (getattr(check, "__name__", None) or repr(check) for check in small.checks)
+        changes += f", checks=[{', '.join(names)}]"
+    lines.append(f"failing = replace({start}, {changes})")
+    for client, own in operations.items():
+        lines += _list("operations", [repr(op) for op in own])
+        lines.append(f"failing = failing.with_operations({client!r}, operations)")
+    lines.append(f"for verdict in failing.judge(failing.run(seed={seed})):")
+    lines.append('    assert verdict.status != "violated", verdict')
+    return "\n".join(lines)
+
+
+def _changed_operations(small: Any, given: Any) -> dict[str, tuple[Any, ...]]:
+    every = {name: operations_of(node) for name, node in small.nodes.items()}
+    return {name: own for name, own in every.items() if own != operations_of(given.nodes[name])}
+
+
+def _told(op: Any) -> str:
+    when = "" if op.at is None else f" at {op.at:,g} ms"
+    return f"{request_text(op.f, op.key, op.value)}{when}"
+
+
+def _list(name: str, items: Sequence[str]) -> list[str]:
+    return [f"{name} = [", *(f"    {item}," for item in items), "]"] if items else [f"{name} = []"]

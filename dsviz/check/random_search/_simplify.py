@@ -1,0 +1,127 @@
+"""Makes the run that a hunt has found small, without making it one that any design would fail."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from dsviz.check._evidence import verdict_of
+from dsviz.check.exceptions import no_exceptions, place_of_bug
+from dsviz.check.random_search._job import Check, Job, Seen
+from dsviz.check.random_search.found import Found
+from dsviz.check.random_search.reduce import operations_of, smaller, with_effective_restarts
+from dsviz.check.verdict import holds_for_any_workload
+from dsviz.errors import DsvizError
+from dsviz.sim.faults import Fault
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import _exception_note, _with_note
+
+_OTHER_SEEDS = range(8)  # that a smaller counterexample may move to
+
+
+def simplified(job: Job, seed: int, seen: Seen, runs: int, budget: int) -> Found:
+    """Return a failed run without the faults that it does not need.
+
+    Operations and time go only if the check has declared that it does not depend on them.
+    """
+    given = job.given(seed)
+    kept = given.faults if seen.scenario else ()  # a guided search keeps the scenario's own faults
+    if seen.scenario is None:
+        seen = job.seen(job.scheduled(seed)[0], seed, ())
+    if seen.scenario is None or seen.verdict is None:
+        raise DsvizError(
+            f"the run with seed {seed} failed once, and passed when it was repeated; use "
+            "self.random and self.now in nodes, and let checks depend only on the trace"
+        )
+    original, is_free = seen.scenario, holds_for_any_workload(seen.check)
+    trials = _Trials(seen.check, seed, kept, place_of_bug(original.run(seed)))
+    start = replace(original, faults=original.faults[len(kept) :])
+    if any(
+        operations_of(start.nodes[name]) != operations_of(one) for name, one in given.nodes.items()
+    ):
+        without_reads = replace(start, nodes=given.nodes)  # that the search has added
+        start = without_reads if trials.fails(without_reads) else start
+    start = trials.cut_short(start, seen.verdict.at) if is_free else start
+    result = smaller(start, trials.fails, budget, not is_free)
+    again = smaller(
+        result.scenario, trials.fails_somewhere, (budget - result.runs) // 9, not is_free
+    )
+    small = again.scenario
+    if is_free or seen.check is no_exceptions:
+        small = trials.lasting(small, (given.duration, original.duration))
+    whole = trials.whole(small)
+    tidy = with_effective_restarts(whole, whole.run(trials.seed))
+    added = replace(small, faults=tuple(one for one in small.faults if one in tidy.faults))
+    small = added if trials.fails(added) else small
+    whole = replace(trials.whole(small), checks=job.checks_of(given))
+    trace = whole.run(trials.seed, views=bool(whole._cast))  # for display names
+    has_operations = is_free and any(map(operations_of, small.nodes.values()))
+    parts = ["added fault" if kept else "fault"] * bool(small.faults) + [
+        "operation"
+    ] * has_operations
+    return Found(
+        whole,
+        trials.seed,
+        _with_note(seen.check(trace), _exception_note(trace)),
+        runs,
+        trials.runs,
+        result.minimal and again.minimal,
+        seed,
+        original=original,
+        _given=given,
+        _is_made_for_seed=callable(job.scenario),
+        _removable=" or ".join(parts),
+    )
+
+
+class _Trials:
+    """Runs candidates for a smaller counterexample, with the `kept` faults, and counts the runs.
+
+    A candidate has to raise the same exception as the found run, which is usually none.
+    """
+
+    def __init__(
+        self, check: Check, seed: int, kept: tuple[Fault, ...], bug: tuple[str, ...]
+    ) -> None:
+        self._check, self._kept, self._bug = check, kept, bug
+        self.seed, self.runs = seed, 0
+
+    def whole(self, candidate: Scenario) -> Scenario:
+        """Return a candidate with the kept faults."""
+        return replace(candidate, faults=(*self._kept, *candidate.faults))
+
+    def fails(self, candidate: Scenario) -> bool:
+        """Whether it fails under the seed that counts now."""
+        return self._fails(candidate, self.seed)
+
+    def fails_somewhere(self, candidate: Scenario) -> bool:
+        """Whether it fails under that seed or one of a few others, which counts from now on.
+
+        An operation that is taken away shifts the latencies of those after it on the same links,
+        so what is left may need other latencies to fail.
+        """
+        for seed in (self.seed, *_OTHER_SEEDS):
+            if self._fails(candidate, seed):
+                self.seed = seed
+                return True
+        return False
+
+    def cut_short(self, scenario: Scenario, at: float | None) -> Scenario:
+        """Return a run that ends when the violation is certain, if it is one then too."""
+        if at is None or at + 1.0 >= scenario.duration or any(f.at > at for f in self._kept):
+            return scenario
+        faults = tuple(fault for fault in scenario.faults if fault.at <= at)
+        short = replace(scenario, duration=at + 1.0, faults=faults)
+        return short if self.fails(short) else scenario
+
+    def lasting(self, small: Scenario, durations: Sequence[float]) -> Scenario:
+        """Return the run with the first of these durations at which it still fails."""
+        last = max((fault.at for fault in small.faults), default=0)
+        candidates = (replace(small, duration=ms) for ms in dict.fromkeys(durations) if ms >= last)
+        return next(filter(self.fails, candidates), small)
+
+    def _fails(self, candidate: Scenario, seed: int) -> bool:
+        self.runs += 1
+        trace = candidate.run(seed, (*self._kept, *candidate.faults))
+        is_alike = place_of_bug(trace) == self._bug
+        return is_alike and verdict_of(self._check, trace).status == "violated"

@@ -1,0 +1,61 @@
+"""State outside a node survives a crash, so every search refuses it. A fixed table is allowed."""
+
+import pytest
+from small_bank import Store, store
+
+from dsviz import DsvizError, Schedule, exhaust, hunt, sweep
+from dsviz.concepts.quorum import system
+from dsviz.lesson._exercises import verdict_on
+
+SEARCHES = [
+    lambda scenario: hunt(scenario, 20),
+    lambda scenario: hunt(scenario, 20, Schedule("Pause")),
+    lambda scenario: sweep(scenario, 3),
+    exhaust,
+]
+SHARING = {
+    "class attribute `Mine.kept`": "    kept = {}\n    def data_of(self): return self.kept",
+    "global variable `KEPT`": "    def data_of(self): return KEPT\nKEPT = {}",
+    "default argument of `data_of`": "    def data_of(self, kept={}): return kept",
+    "outer variable `kept`": "    data_of = (lambda kept: lambda self: kept)({})",
+    "class attribute `Mine.starts`": (
+        "    starts = 0\n    def data_of(self):\n        Mine.starts += 1\n        return {}"
+    ),
+}
+
+
+def defined(body):
+    names = {"Store": Store, "__name__": "__main__"}
+    exec(f"class Mine(Store):\n    def on_start(self): self.data = self.data_of()\n{body}", names)
+    return names["Mine"]
+
+
+@pytest.mark.parametrize("search", SEARCHES)
+@pytest.mark.parametrize("has_run", [False, True])
+@pytest.mark.parametrize("name", SHARING)
+def test_the_variable_is_named(search, has_run, name):
+    scenario = store(defined(SHARING[name]))
+    if has_run:  # then no further run changes what it holds
+        scenario.run()
+    with pytest.raises(DsvizError, match=name.replace("class attribute", "").strip(" `")):
+        search(scenario)
+
+
+@pytest.mark.parametrize("search", SEARCHES)
+def test_a_table_that_is_only_read_is_allowed_and_left_as_it_was(search):
+    node = defined("    table = {'x': 0}\n    def data_of(self): return {'y': self.table['x']}")
+    assert search(store(node)).verdict.status != "undecided"
+    assert node.table == {"x": 0}
+
+
+def test_an_exercise_is_not_solved_with_it():
+    class Remembering(system.Coordinator):
+        seen = []  # noqa: RUF012
+
+        def on_start(self):
+            super().on_start()
+            self.seen.append(self.name)
+
+    said = verdict_on("04-quorum", Remembering())
+    assert said.startswith("Not yet. Your nodes change the class attribute `Remembering.seen`")
+    assert "Your nodes change" not in verdict_on("04-quorum", system.Coordinator())
