@@ -281,7 +281,7 @@ def sh(script, folder):
 
 
 def recipe(word):
-    blocks = (ROOT / "docs/changelog.md").read_text("utf-8").split("```")[1::2]
+    blocks = (ROOT / "docs/running.md").read_text("utf-8").split("```")[1::2]
     return next(block for block in blocks if word in block)
 
 

@@ -11,7 +11,7 @@ from dsviz.check._evidence import Finding, Operations, verdict_of
 from dsviz.check.exhaustive._coverage import Coverage
 from dsviz.check.exhaustive._operations_only import USE_AN_INVARIANT, NotRecorded, OperationsOnly
 from dsviz.check.exhaustive.search import Search, View
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, holds_for_any_workload
 from dsviz.errors import DsvizError
 from dsviz.trace import Trace
 
@@ -88,13 +88,16 @@ class Judge:
     def _of_past(self, past: int) -> str | None:
         trace = self._search.pasts.trace(past)
         self.coverage.histories += 1
-        self.coverage.operations.add(Operations.of(self._search.world.scenario, trace))
+        operations = Operations.of(self._search.world.scenario, trace)
+        self.coverage.operations.add(operations)
         for number, check in enumerate(self._checks):
             verdict = self._verdict(check, OperationsOnly(trace))
             if verdict.status == "violated":
                 return verdict.sentence
             # A history that is too short to have anything to check is not a gap in the search.
-            self.undecided += verdict.status != "ok" and not getattr(verdict, "_untested", "")
+            is_due = operations.succeeded == operations.kinds or holds_for_any_workload(check)
+            is_open = verdict.status != "ok" and not getattr(verdict, "_untested", "")
+            self.undecided += is_due and is_open
             self.coverage.checks.add(len(self._invariants) + number, Finding.of(verdict))
         return None
 

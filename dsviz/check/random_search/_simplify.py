@@ -51,7 +51,8 @@ def simplified(job: Job, seed: int, seen: Seen, runs: int, budget: int) -> Found
         small = trials.lasting(small, (given.duration, original.duration))
     whole = trials.whole(small)
     tidy = with_effective_restarts(whole, whole.run(trials.seed))
-    added = replace(small, faults=tuple(one for one in small.faults if one in tidy.faults))
+    is_intact = tidy.faults[: len(kept)] == kept
+    added = replace(small, faults=tidy.faults[len(kept) :]) if is_intact else small
     small = added if trials.fails(added) else small
     whole = replace(trials.whole(small), checks=job.checks_of(given))
     trace = whole.run(trials.seed, views=bool(whole._cast))  # for display names

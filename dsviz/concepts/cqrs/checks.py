@@ -6,7 +6,7 @@ from collections import Counter
 
 from dsviz._prose import joined
 from dsviz.check._outages import still_down
-from dsviz.check.verdict import Verdict
+from dsviz.check.verdict import Verdict, any_workload
 from dsviz.sim.faults import DiskStall, Pause
 from dsviz.trace import Event, Trace
 from dsviz.trace._history import Operation
@@ -151,6 +151,7 @@ def _disagreement(trace: Trace, wrong: list[_Damage], *more: str) -> Verdict:
     return Verdict(_AGREE, "violated", text, trace.duration, tag=tags[0], _final=True)
 
 
+@any_workload
 def models_agree(trace: Trace) -> Verdict:
     written, counted = (_orders(trace, node) for node in _MODELS)
     counts = (

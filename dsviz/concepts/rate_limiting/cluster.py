@@ -41,6 +41,10 @@ class Caller(OpenLoop):
         else:
             super().on_timer_timeout(request)
 
+    def on_fail(self, msg: Message) -> None:
+        # The earlier attempts were given up, and these requests change nothing.
+        self.answer("fail", getattr(msg, "reason", None), msg.re)
+
     def operation_ended(self, op: Op, status: str, result: Any) -> None:
         self.ok += status == "ok"
         self.rejected += status == "fail"

@@ -115,6 +115,15 @@ def test_a_check_of_the_operations_fails(check):
     assert exhaust(store(Forgetful), checks=check).verdict.status == "violated"
 
 
+@pytest.mark.parametrize(("needed", "is_ok"), [(2, True), (3, False)])
+def test_a_check_may_wait_for_the_operations_to_succeed(needed, is_ok):
+    def waits(trace):
+        done = sum(op.status == "ok" for op in trace.history())
+        return Verdict("mine", "ok" if done in (0, needed) else "undecided", "Too early.")
+
+    assert exhaust(store(Store), checks=(linearizable, waits)).ok == is_ok
+
+
 def test_an_invariant_over_a_role_that_does_not_exist_does_not_pass():
     result = exhaust(bank(Doubling), lambda view: all(map(bool, view.of_role("Teller"))))
     assert str(result).startswith(NOTHING)
