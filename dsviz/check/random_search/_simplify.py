@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from dsviz.check._evidence import verdict_of
-from dsviz.check.exceptions import no_exceptions, place_of_bug
+from dsviz.check.exceptions import place_of_bug
+from dsviz.check.random_search._changes import in_words
 from dsviz.check.random_search._job import Check, Job, Seen
 from dsviz.check.random_search.found import Found
 from dsviz.check.random_search.reduce import operations_of, smaller, with_effective_restarts
@@ -25,7 +26,8 @@ def simplified(job: Job, seed: int, seen: Seen, runs: int, budget: int) -> Found
     Operations and time go only if the check has declared that it does not depend on them.
     """
     given = job.given(seed)
-    kept = given.faults if seen.scenario else ()  # a guided search keeps the scenario's own faults
+    is_guided, checks = seen.scenario is not None, job.checks_of(given)
+    kept = given.faults if is_guided else ()
     if seen.scenario is None:
         seen = job.seen(job.scheduled(seed)[0], seed, ())
     if seen.scenario is None or seen.verdict is None:
@@ -47,14 +49,16 @@ def simplified(job: Job, seed: int, seen: Seen, runs: int, budget: int) -> Found
         result.scenario, trials.fails_somewhere, (budget - result.runs) // 9, not is_free
     )
     small = again.scenario
-    if is_free or seen.check is no_exceptions:
+    if is_free or all(map(holds_for_any_workload, checks)):
         small = trials.lasting(small, (given.duration, original.duration))
     whole = trials.whole(small)
     tidy = with_effective_restarts(whole, whole.run(trials.seed))
     is_intact = tidy.faults[: len(kept)] == kept
     added = replace(small, faults=tidy.faults[len(kept) :]) if is_intact else small
     small = added if trials.fails(added) else small
-    whole = replace(trials.whole(small), checks=job.checks_of(given))
+    if is_free and (is_guided or in_words(small, given)):  # a correct design may fail the others
+        checks = tuple(filter(holds_for_any_workload, checks))
+    whole = replace(trials.whole(small), checks=checks)
     trace = whole.run(trials.seed, views=bool(whole._cast))  # for display names
     has_operations = is_free and any(map(operations_of, small.nodes.values()))
     parts = ["added fault" if kept else "fault"] * bool(small.faults) + [

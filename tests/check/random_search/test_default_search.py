@@ -273,6 +273,13 @@ def test_operations_are_removed_only_for_a_check_that_allows_it(schedule):
     assert "\nOperations of app: write x = 1 at 10 ms; read x at " in str(free)
 
 
+@pytest.mark.parametrize("schedule", [None, Schedule(PowerLoss)])
+def test_a_run_without_some_operations_is_not_judged_by_a_check_that_needs_them(schedule):
+    found = hunt(cluster(Unsynced, linearizable, keeps_x), 200, schedule)
+    assert found.scenario.checks == (linearizable,)
+    assert "checks=[linearizable]" in found.code
+
+
 class Fragile(Durable):
     def on_start(self):
         super().on_start()
