@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import sys
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from copy import copy
-from dis import get_instructions
+from dis import Instruction, get_instructions
+from functools import partial
 from inspect import signature, unwrap
 from itertools import count
-from types import CodeType, FunctionType
+from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from dsviz.errors import DsvizError
@@ -17,6 +19,7 @@ from dsviz.errors import DsvizError
 REAL = "a real cluster"
 _CONTAINERS = (list, dict, set, deque, bytearray, count)
 _REFILLABLE = (list, dict, set, deque)
+_STORES = ("STORE_ATTR", "STORE_GLOBAL")
 _VALUES = (int, float, str, tuple, frozenset, type(None))
 
 #: A second check may put the same items into a container again, and so leave it unchanged.
@@ -28,18 +31,18 @@ class SharedState:
 
     def __init__(self, classes: Iterable[type]) -> None:
         self._classes = list(classes)
+        self._assigned: set[str] = set()
         self._before = {key: _contents(value) for key, value in self._variables()}
-
-    @property
-    def has_containers(self) -> bool:
-        """Whether the classes can reach a container."""
-        return any(isinstance(value, _CONTAINERS) for _, value in self._variables())
 
     def warning(self, elsewhere: str = "the grader") -> str | None:
         """Name a variable that has been changed since, and say what to do."""
         for (holder, name), value in self._variables():
             is_known = any(value is one for one in _changed_before)
-            if is_known or _contents(value) != self._before.get((holder, name)):
+            if (
+                is_known
+                or name in self._assigned
+                or _contents(value) != self._before.get((holder, name))
+            ):
                 if isinstance(value, _CONTAINERS) and not is_known:
                     _changed_before.append(value)
                 return (
@@ -66,16 +69,49 @@ class SharedState:
                     items
                 )
 
+    def try_unset(self, run: Callable[[], object]) -> None:
+        """Likewise, run once with None in each variable whose name the code assigns to."""
+        variables = dict(self._variables())
+        functions = {holder for holder, _ in variables if isinstance(holder, FunctionType)}
+        functions |= {
+            one
+            for cls in self._classes
+            for one in vars(cls).values()
+            if isinstance(one, FunctionType)
+        }
+        stored = {
+            step.argval for one in functions for step in _steps(one) if step.opname in _STORES
+        }
+        for (holder, description), value in variables.items():
+            name = description.rstrip("`").rpartition("`")[2].rpartition(".")[2]
+            is_global = description == _global(name)
+            if name not in stored or value is None or not (is_global or isinstance(holder, type)):
+                continue
+            names = holder.__globals__ if is_global else vars(holder)
+            assign = names.__setitem__ if is_global else partial(setattr, holder)
+            original = names[name]
+            assign(name, None)
+            try:
+                with suppress(DsvizError):
+                    run()
+                if names[name] is not None:
+                    self._assigned.add(description)
+            finally:
+                assign(name, original)
+
     def _variables(self) -> Iterator[tuple[tuple[Any, str], Any]]:
         """Yield each with its class or function, since an override has the name of its base."""
         modules = {cls.__module__ for cls in self._classes}
         code: list[Any] = list(self._classes)
         for one in code:  # it grows while it is read
             for name, value in _members(one) if isinstance(one, type) else _globals(one):
-                is_own = getattr(value, "__module__", None) in modules
+                module = getattr(value, "__module__", None)
+                is_own = isinstance(module, str) and (
+                    module in modules or _is_users(sys.modules.get(module))
+                )
                 if isinstance(value, type | FunctionType):
                     code += [unwrap(value)] if is_own and unwrap(value) not in code else []
-                elif isinstance(value, _CONTAINERS + _VALUES):
+                elif isinstance(value, _CONTAINERS + _VALUES) or hasattr(type(value), "tobytes"):
                     yield (one, name), value
                 elif is_own:
                     yield (one, name), getattr(value, "__dict__", None)
@@ -105,18 +141,19 @@ def refusing_shared_state(scenario: Any, seed: int = 0) -> Iterator[None]:
         if warning := shared.warning(REAL):
             raise DsvizError(warning)
 
-    if shared.has_containers:
-        with suppress(DsvizError):  # the search reports that itself
-            scenario.run(seed)
-        shared.try_empty(lambda: scenario.run(seed))
-        refuse()
+    with suppress(DsvizError):  # the search reports that itself
+        scenario.run(seed)
+    refuse()
+    shared.try_empty(lambda: scenario.run(seed))
+    shared.try_unset(lambda: scenario.run(seed))
+    refuse()
     yield
     refuse()
 
 
 def _contents(value: object) -> str:
     try:
-        return repr(value)
+        return repr(value.tobytes() if hasattr(value, "tobytes") else value)  # an array abbreviates
     except Exception:  # a learner's own __repr__
         return ""
 
@@ -136,9 +173,29 @@ def _globals(function: FunctionType) -> Iterator[tuple[str, Any]]:
     for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=True):
         with suppress(ValueError):  # it has no value yet
             yield f"the outer variable `{name}`", cell.cell_contents
+    steps = list(_steps(function))
+    for name in dict.fromkeys(one.argval for one in steps if one.opname.endswith("_GLOBAL")):
+        value = function.__globals__.get(name)
+        if not isinstance(value, ModuleType):
+            yield _global(name), value
+        elif _is_users(value):
+            used = vars(value).keys() & {one.argval for one in steps if isinstance(one.argval, str)}
+            yield from ((f"the variable `{name}.{one}`", vars(value)[one]) for one in sorted(used))
+
+
+def _global(name: str) -> str:
+    return f"the global variable `{name}`"
+
+
+def _steps(function: FunctionType) -> Iterator[Instruction]:
     blocks = [function.__code__]
     for block in blocks:
         blocks += [one for one in block.co_consts if isinstance(one, CodeType)]
-        for step in get_instructions(block):
-            if step.opname == "LOAD_GLOBAL" and step.argval in function.__globals__:
-                yield f"the global variable `{step.argval}`", function.__globals__[step.argval]
+        yield from get_instructions(block)
+
+
+def _is_users(module: ModuleType | None) -> bool:
+    """Whether a module is a file of the user's, and not part of Python or of a library."""
+    package = getattr(module, "__name__", "").partition(".")[0]
+    file = getattr(module, "__file__", None) or "-packages"
+    return package not in (*sys.stdlib_module_names, "dsviz") and "-packages" not in file

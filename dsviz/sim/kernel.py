@@ -84,6 +84,11 @@ class Kernel(Timing):
         """When the next event happens, in ms; infinity when nothing is left."""
         return self._works.peek()
 
+    def last_due(self) -> float:
+        """When the last event that is already scheduled happens, in ms; 0 when nothing is left."""
+        self._works.put_back()
+        return max((entry[0] for entry in self._coming if entry[0] < math.inf), default=0.0)
+
     def step(self) -> None:
         """Let the next event happen. Raises IndexError when nothing is left."""
         time, seq, _, record = self._works.take()

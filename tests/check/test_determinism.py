@@ -76,7 +76,8 @@ def test_what_cannot_be_sent_is_refused_with_the_remedy():
 # The order of a set and the hash of a text are fixed within one process, and two runs of a handler
 # are over within the same second.
 NOT_IN_ONE_PROCESS = {leaky_nodes.Sets, leaky_nodes.Hashes, leaky_nodes.Clock}
-SHARING = {leaky_nodes.SharedList, leaky_nodes.GlobalList}  # see test_shared_state.py
+# See test_shared_state.py for these.
+SHARING = {leaky_nodes.SharedList, leaky_nodes.GlobalList, leaky_nodes.ClassCounter}
 IN_ONE_PROCESS = {
     k: n for k, n in leaky_nodes.LEAKS.items() if k not in NOT_IN_ONE_PROCESS | SHARING
 }

@@ -1,5 +1,8 @@
 """State outside a node survives a crash, so every search refuses it. A fixed table is allowed."""
 
+from types import ModuleType
+
+import numpy as np
 import pytest
 from small_bank import Store, store
 
@@ -18,6 +21,17 @@ SHARING = {
     "global variable `KEPT`": "    def data_of(self): return KEPT\nKEPT = {}",
     "default argument of `data_of`": "    def data_of(self, kept={}): return kept",
     "outer variable `kept`": "    data_of = (lambda kept: lambda self: kept)({})",
+    "class attribute `Mine.last`": (
+        "    last = None\n    def data_of(self):\n        Mine.last = 1\n        return {}"
+    ),
+    "global variable `LAST`": (
+        "    def data_of(self):\n        global LAST\n        LAST = 1\n        return {}\nLAST = 0"
+    ),
+    "variable `helper.DATA`": "    def data_of(self): return helper.DATA",
+    "class attribute `Mine.counts`": (
+        "    counts = np.zeros(5000)\n"
+        "    def data_of(self):\n        self.counts[2500] += 1\n        return {}"
+    ),
     "class attribute `Mine.starts`": (
         "    starts = 0\n    def data_of(self):\n        Mine.starts += 1\n        return {}"
     ),
@@ -25,7 +39,9 @@ SHARING = {
 
 
 def defined(body):
-    names = {"Store": Store, "__name__": "__main__"}
+    helper = ModuleType("helper")
+    vars(helper).update(__file__="helper.py", DATA={})
+    names = {"Store": Store, "helper": helper, "np": np, "__name__": "__main__"}
     exec(f"class Mine(Store):\n    def on_start(self): self.data = self.data_of()\n{body}", names)
     return names["Mine"]
 
@@ -46,6 +62,13 @@ def test_a_table_that_is_only_read_is_allowed_and_left_as_it_was(search):
     node = defined("    table = {'x': 0}\n    def data_of(self): return {'y': self.table['x']}")
     assert search(store(node)).verdict.status != "undecided"
     assert node.table == {"x": 0}
+
+
+@pytest.mark.parametrize("search", SEARCHES)
+def test_a_default_that_a_node_overrides_for_itself_is_allowed(search):
+    node = defined("    last = 0\n    def data_of(self):\n        self.last = 1\n        return {}")
+    assert search(store(node)).verdict.status != "undecided"
+    assert node.last == 0
 
 
 def test_an_exercise_is_not_solved_with_it():

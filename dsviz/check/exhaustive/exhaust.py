@@ -125,6 +125,8 @@ def exhaust(
     An error raised by a node's own code is a violation. Raises DsvizError for a scenario with
     faults, and for nodes whose code does not do the same thing twice.
     """
+    if not hasattr(scenario, "nodes"):
+        raise DsvizError(f"scenario: exhaust takes a Scenario, not {scenario!r}")
     if scenario.faults:
         raise DsvizError(
             "scenario: an exhaustive search has no clock, so it cannot use scheduled faults; "

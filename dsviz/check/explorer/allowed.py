@@ -70,6 +70,15 @@ class Allowed:
                 self._on_links.setdefault((listed(chosen), pairs), []).append(kind)
             if names is None and kind in _OF_CLIENTS and (pairs := between(clients, servers)):
                 self._on_links.setdefault(("clients and servers", pairs), []).append(kind)
+        placed = {
+            kind for kinds in (*self._on_nodes.values(), *self._on_links.values()) for kind in kinds
+        }
+        usual = {kind.__name__ for kind in DEFAULT_FAULTS} if placed else set()
+        if idle := set(kinds) - placed - usual:
+            raise DsvizError(
+                f"faults: {listed(idle)} cannot happen among these servers; name the nodes, as in "
+                'faults={Duplicate: ["app", "db"]}, or pass faults=[] for none'
+            )
 
     def groups(self, longest: int) -> tuple[Group, ...]:
         """Return the faults that the explorer can aim."""
@@ -95,4 +104,4 @@ class Allowed:
     def __str__(self) -> str:
         parts = [f"{joined(kinds)} of {listed(names)}" for names, kinds in self._on_nodes.items()]
         parts += (f"{joined(kinds)} between {ends}" for (ends, _), kinds in self._on_links.items())
-        return f"Allowed faults: {'; '.join(parts) or 'none that fit these nodes'}."
+        return f"Allowed faults: {'; '.join(parts)}."

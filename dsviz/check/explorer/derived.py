@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from math import inf
+from math import ceil, inf
 from random import Random
 from typing import Any
 
@@ -45,8 +45,8 @@ def derived_search(
             nodes = tuple(name for name in schedule.nodes or () if name in scenario.nodes)
             work = replace(scenario, duration=timing.until, faults=())
             faults += replace(schedule, nodes=nodes)(work, seed * len(schedules) + number)
-        duration = max(scenario.duration, over + timing.recovery)
-        return replace(scenario, duration=round(duration), faults=tuple(faults))
+        duration = max(scenario.duration, ceil(over + timing.recovery))
+        return replace(scenario, duration=duration, faults=tuple(faults))
 
     mutation = partial(_following_the_work, timing)
     storms = Start(cluster, lambda seed: storm(model, Random(f"{seed}/storm")), is_exact=True)

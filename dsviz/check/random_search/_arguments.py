@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sized
+from inspect import signature
 from typing import Any
 
 from dsviz.check.random_search.chaos import Schedule
+from dsviz.check.verdict import holds_for_any_workload
 from dsviz.errors import DsvizError
 from dsviz.sim.faults import Fault
 from dsviz.sim.values import plain_number
@@ -19,7 +21,7 @@ def seeds_of(seeds: Any) -> Iterable[int]:
         return range(seeds)
     if isinstance(seeds, Schedule):
         raise DsvizError(f"seeds: a Schedule is the third argument of hunt, so write {_HUNT}")
-    if not isinstance(seeds, Iterable) and not hasattr(seeds, "__getitem__"):
+    if isinstance(seeds, str) or not (isinstance(seeds, Iterable) or hasattr(seeds, "__getitem__")):
         raise DsvizError(f"seeds={seeds!r} must be a range or a list, such as range(200)")
     if isinstance(seeds, range):
         return seeds
@@ -37,11 +39,24 @@ def check_schedules(schedules: Any) -> None:
     """Raise DsvizError unless this is None, or makes the faults of a run."""
     if schedules is Schedule:
         raise DsvizError(f"schedules: the parentheses after Schedule are missing, so write {_HUNT}")
+    if holds_for_any_workload(schedules) or (takes(schedules, 1) and not takes(schedules, 2)):
+        raise DsvizError(
+            "schedules: this must be a function of a scenario and a seed; pass a check as check="
+        )
     if schedules is not None and (not callable(schedules) or isinstance(schedules, type)):
         raise DsvizError(
             f"schedules={schedules!r} must be a Schedule or a function of a scenario and a seed; "
             "to add fixed faults, pass scenario.branch(*faults) as the scenario"
         )
+
+
+def takes(function: Any, count: int) -> bool:
+    """Return whether something can be called with this many arguments."""
+    try:
+        signature(function).bind(*range(count))
+    except (TypeError, ValueError):
+        return False
+    return True
 
 
 def checks_of(check: Any) -> tuple[Any, ...]:

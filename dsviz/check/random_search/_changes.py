@@ -31,7 +31,10 @@ def as_python(small: Any, given: Any, seed: int, made_for: int | None) -> str:
     start = "scenario" if made_for is None else f"scenario({made_for})"
     changes = f"duration={small.duration!r}, faults=injected"
     if has_other_checks:
-        names = (getattr(check, "__name__", None) or repr(check) for check in small.checks)
+        names = [_name_of(check, start, tuple(given.checks)) for check in small.checks]
+        lines += ["# In place of your_check, write what you passed as check=."] * (
+            "your_check" in names
+        )
         changes += f", checks=[{', '.join(names)}]"
     lines.append(f"failing = replace({start}, {changes})")
     for client, own in operations.items():
@@ -40,6 +43,13 @@ def as_python(small: Any, given: Any, seed: int, made_for: int | None) -> str:
     lines.append(f"for verdict in failing.judge(failing.run(seed={seed})):")
     lines.append('    assert verdict.status != "violated", verdict')
     return "\n".join(lines)
+
+
+def _name_of(check: Any, scenario: str, own: tuple[Any, ...]) -> str:
+    if check in own:
+        return f"{scenario}.checks[{own.index(check)}]"
+    name: str = getattr(check, "__qualname__", "")
+    return name if name.isidentifier() else "your_check"
 
 
 def _changed_operations(small: Any, given: Any) -> dict[str, tuple[Any, ...]]:

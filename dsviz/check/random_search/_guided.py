@@ -15,6 +15,7 @@ from dsviz.check.explorer.timing import observe
 from dsviz.check.random_search._handlers import Handlers
 from dsviz.check.random_search._job import Job, Seen, naming_the_run
 from dsviz.check.verdict import holds_for_any_workload
+from dsviz.sim.kernel import Kernel
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import CLIENT_EVENTS, Trace
 
@@ -23,6 +24,7 @@ _WORK = 900_000  # events that take about 10 CPU-seconds, counting …
 _SETUP = 150  # … this many for choosing and starting each run
 _FEWEST, _MOST = 300, 5_000  # runs of the default budget
 _LONGER = 3  # times the recovery and the longest fault, for which a failure has to persist
+_MOST_EVENTS = 100_000  # that waiting for a slow timer may take
 
 
 class Guided:
@@ -91,10 +93,22 @@ class Guided:
             return trace, seen
         if holds_for_any_workload(seen.check):
             return trace, seen
-        # The nodes may only have needed more time.
-        more = _LONGER * ceil(self._timing.recovery + self._timing.longest)
-        longer = replace(scenario, duration=scenario.duration + more)
-        return trace, self._job.seen(longer, seed, scenario.faults)
+        with naming_the_run(scenario, seed):  # the nodes may only have needed more time
+            longer = self._run_out(scenario, seed)
+        scenario = replace(scenario, duration=longer.duration)
+        return trace, self._job.seen(scenario, seed, scenario.faults, longer)
+
+    def _run_out(self, scenario: Scenario, seed: int) -> Trace:
+        """Run for much longer, and until even the slowest timers have fired a few times."""
+        kernel = self._handlers.kernel(scenario, seed)
+        end = scenario.duration + _LONGER * ceil(self._timing.recovery + self._timing.longest)
+        for _ in range(_LONGER):
+            happened = len(kernel.run_on(end))
+            due = kernel.last_due()
+            if due <= end or happened * due / end > _MOST_EVENTS:
+                break
+            end = ceil(due + self._timing.recovery)
+        return self._ended(kernel, scenario, seed, end)
 
     def _run(self, scenario: Scenario, seed: int) -> Trace:
         """Run until the clients have done their work, and the servers have recovered from it."""
@@ -114,6 +128,9 @@ class Guided:
             if (settled := round(last + timing.recovery)) <= end:
                 break
             end = settled
+        return self._ended(kernel, scenario, seed, end)
+
+    def _ended(self, kernel: Kernel, scenario: Scenario, seed: int, end: float) -> Trace:
         kernel.run(end)
         trace = Trace(scenario.name, seed, end, kernel.roles, scenario.faults, kernel.hand_over())
         self._handlers.note(trace)

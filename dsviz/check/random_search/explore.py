@@ -25,6 +25,7 @@ from dsviz.check.random_search._arguments import (
     checks_of,
     require_schedule,
     seeds_of,
+    takes,
 )
 from dsviz.check.random_search._guided import Guided
 from dsviz.check.random_search._job import Check, Job, Schedules, Seen, seen_at
@@ -165,6 +166,8 @@ def hunt(
     """
     if smallest_of < 1:
         raise DsvizError(f"smallest_of={smallest_of!r} must be 1 or more")
+    if takes(scenario, 0) and not takes(scenario, 1):
+        raise DsvizError("scenario: this function takes no seed; call it, and pass what it returns")
     check_schedules(schedules)
     if schedules is not None and faults is not None:
         raise DsvizError("faults: a schedule chooses the faults itself, so pass only one of them")

@@ -75,7 +75,7 @@ class Found(Result):
         return self.scenario.run(self.seed)
 
     def __str__(self) -> str:
-        verdict, faults = self.verdict, self.faults
+        verdict, faults = self.verdict, sorted(self.faults, key=lambda fault: fault.at)
         cast = self.scenario._cast
         said = _names.in_prose(cast, verdict.sentence)
         needs = f"{counted(len(faults), 'fault')}:" if faults else "no faults."

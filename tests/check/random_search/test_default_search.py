@@ -175,6 +175,29 @@ def test_the_nodes_get_time_to_recover_also_in_the_simplified_run():
     assert not is_violated(found.scenario.with_nodes(a=Copy, b=Copy), found.seed)
 
 
+@pytest.mark.parametrize("period", [500, 30_000])
+def test_a_timer_that_is_much_longer_than_the_scenario_gets_its_turn(period):
+    class Slow(Copy):
+        def set_timer(self, name, ms, /, **data):
+            super().set_timer(name, period, **data)
+
+    result = hunt(copies(Slow), 200)
+    assert result.ok
+    assert "never ran" not in str(result)
+
+
+def test_a_scenario_may_take_less_than_a_millisecond():
+    client = Client(operations=Op("write", "x", 1, "db", at=0.01), timeout=0.1)
+    tiny = replace(cluster(Durable), duration=0.3, network=Network(0.005), sync_ms=0.001)
+    assert hunt(tiny.with_nodes(app=client), 100).ok
+
+
+def test_the_code_marks_a_check_that_has_no_name():
+    found = hunt(cluster(Unsynced), check=lambda trace: keeps_x(trace))
+    with pytest.raises(AssertionError, match="kept: violated"):
+        exec(found.code, {"scenario": cluster(Unsynced), "your_check": keeps_x})
+
+
 def test_the_default_faults():
     runs = faults_in(with_spare())
     faults = [fault for run in runs for fault in run]
@@ -248,6 +271,8 @@ def test_handlers_that_never_ran_are_named():
         ({"faults": ["Restart"]}, "not a kind that hunt can choose"),
         ({"faults": {Crash: "bd"}}, "there is no node bd"),
         ({"faults": {Loss: "db"}}, "both ends"),
+        ({"faults": [Duplicate]}, "Duplicate cannot happen among these servers"),
+        ({"faults": [*DEFAULT_FAULTS, "Corrupt"]}, "Corrupt cannot happen"),
     ],
 )
 def test_an_option_that_cannot_apply_says_so(options, advice):
@@ -277,7 +302,7 @@ def test_operations_are_removed_only_for_a_check_that_allows_it(schedule):
 def test_a_run_without_some_operations_is_not_judged_by_a_check_that_needs_them(schedule):
     found = hunt(cluster(Unsynced, linearizable, keeps_x), 200, schedule)
     assert found.scenario.checks == (linearizable,)
-    assert "checks=[linearizable]" in found.code
+    assert "checks=[scenario.checks[0]]" in found.code
 
 
 class Fragile(Durable):
