@@ -103,6 +103,7 @@ class Users(OpenLoop):
     servers: tuple[str, ...] = SERVERS
     #: Takes the place of `operations` in a measured run, which the grader then does not shrink.
     workload: tuple[Op, ...] = ()
+    refusal_is_final = True
 
     def on_start(self) -> None:
         self.operations = self.operations or self.workload

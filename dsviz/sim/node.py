@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
+from functools import wraps
 from random import Random
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -213,6 +214,8 @@ class Client(Node):
     operations: tuple[Op, ...] = ()
     timeout: float = 1000.0
     think: float = 0.0
+    #: The servers recognize a retry, so to refuse one attempt is to refuse them all.
+    refusal_is_final: bool = False
     #: A timeout that would fall between these two times is put off until the second.
     _listens: tuple[float, float] | None = None
     #: The ids of the messages with which `ask_again` has repeated the pending request. The
@@ -227,6 +230,18 @@ class Client(Node):
         if isinstance(operations, Op | Iterator):
             options["operations"] = (operations,) if isinstance(operations, Op) else (*operations,)
         super().__init__(**options)
+
+    def __init_subclass__(cls, **options: Any) -> None:
+        # An override often asks elsewhere, and calls `super` only for the last refusal.
+        super().__init_subclass__(**options)
+        if (handler := vars(cls).get("on_fail")) is not None:
+
+            @wraps(handler)
+            def on_fail(self: Client, msg: Message) -> Any:
+                self._note_refusal(msg)
+                return handler(self, msg)
+
+            cls.on_fail = on_fail
 
     def on_start(self) -> None:
         self.doing = ""
@@ -308,12 +323,13 @@ class Client(Node):
 
     def on_fail(self, msg: Message) -> None:
         """The node says that one attempt did not take effect. An unanswered one may have."""
+        self._note_refusal(msg)
         attempts = {self._request, *self.__retries}
-        if msg.re not in attempts:
-            return
-        if attempts <= {msg.re, *self.__refused}:
+        if msg.re in attempts and (self.refusal_is_final or attempts <= self.__refused):
             self._end("fail", getattr(msg, "reason", None))
-        else:
+
+    def _note_refusal(self, msg: Message) -> None:
+        if msg.re == self._request or msg.re in self.__retries:
             self.__refused |= {msg.re}
 
     def _end(self, status: str, result: Any) -> None:

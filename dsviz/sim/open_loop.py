@@ -22,7 +22,7 @@ class OpenLoop(Client):
     def on_start(self) -> None:
         self._asked: dict[int, tuple[int, Op]] = {}  # by the id of the first message
         self._first: dict[int, int] = {}  # and that id, by those of the later ones
-        self._retries_open: dict[int, set[int | None]] = {}  # a retried one's unanswered attempts
+        self._unanswered: dict[int, set[int | None]] = {}  # attempts, by the first one's id
         super().on_start()
 
     @property
@@ -44,7 +44,7 @@ class OpenLoop(Client):
             if request in (None, first):
                 again = self._post(to, op.f, self.request_fields(op) | more, None)
                 self._first[again] = first
-                self._retries_open.setdefault(first, {first}).add(again)
+                self._unanswered.setdefault(first, {first}).add(again)
 
     def on_timer_begin(self) -> None:
         op = self._current
@@ -64,10 +64,14 @@ class OpenLoop(Client):
         self.answer("ok", getattr(msg, "value", None), msg.re)
 
     def on_fail(self, msg: Message) -> None:
-        unanswered = self._retries_open.get(self._first.get(msg.re, msg.re), set())
-        unanswered.discard(msg.re)
-        if not unanswered:  # any other attempt may have taken effect
+        # Any other attempt may have taken effect. Like every override, this has noted the refusal.
+        if self.refusal_is_final or not self._unanswered.get(self._first.get(msg.re, msg.re)):
             self.answer("fail", getattr(msg, "reason", None), msg.re)
+
+    def _note_refusal(self, msg: Message) -> None:
+        first = self._first.get(msg.re, msg.re)
+        if first in self._asked:
+            self._unanswered.setdefault(first, {first}).discard(msg.re)
 
     def answer(self, status: str, result: Any = None, request: int | None = None) -> None:
         """End a waiting operation: `request` is a key of `waiting`, or the `re` of an answer.
@@ -80,7 +84,7 @@ class OpenLoop(Client):
         if asked is None:
             return
         number, op = asked
-        self._retries_open.pop(request, None)
+        self._unanswered.pop(request, None)
         self.cancel_timer("timeout", request=request)
         self._kernel.effect(self._slot, status, {"op": number, "result": result})
         self.operation_ended(op, status, result)

@@ -40,3 +40,23 @@ def test_the_outcome(base, first, retry_at, faults, status):
     trace = run(base, first, retry_at, faults)
     assert trace.history()[0].status == status
     assert linearizable(trace).ok
+
+
+@pytest.mark.parametrize("base", [Client, OpenLoop])
+def test_a_refusal_is_final_where_the_servers_recognize_a_retry(base):
+    final = type("Final", (base,), {"refusal_is_final": True})
+    trace = run(final, "db", 50, [Cut("app", "db", at=0, duration=40)])
+    assert trace.history()[0].status == "fail"
+
+
+@pytest.mark.parametrize("base", [Client, OpenLoop])
+def test_a_refusal_counts_although_an_override_has_handled_it(base):
+    class AsksTheOther(base):
+        def on_fail(self, msg):
+            if msg.src == "a":
+                self.ask_again("b")
+            else:
+                super().on_fail(msg)
+
+    nodes = {"app": AsksTheOther(operations=Op("write", "x", 1, "a")), "a": Refusing, "b": Refusing}
+    assert Scenario("Both refuse", nodes, 100, Network(5)).run().history()[0].status == "fail"

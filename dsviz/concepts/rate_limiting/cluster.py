@@ -24,6 +24,7 @@ class Caller(OpenLoop):
     shows = ("ok", "rejected", "timeouts")  # type: ignore[assignment]
     timeout = 500.0
     attempts = 1  # for each request; only a timeout causes another one
+    refusal_is_final = True  # the requests change nothing
 
     def on_start(self) -> None:
         self.ok = self.rejected = self.timeouts = 0
@@ -40,10 +41,6 @@ class Caller(OpenLoop):
             self.set_timer("timeout", self.timeout, request=request)
         else:
             super().on_timer_timeout(request)
-
-    def on_fail(self, msg: Message) -> None:
-        # The earlier attempts were given up, and these requests change nothing.
-        self.answer("fail", getattr(msg, "reason", None), msg.re)
 
     def operation_ended(self, op: Op, status: str, result: Any) -> None:
         self.ok += status == "ok"

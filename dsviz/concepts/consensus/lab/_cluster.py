@@ -21,6 +21,8 @@ EVERY, WITHIN = 30, 330  # ms between writes, and the deadline for a write after
 class App(OpenLoop):
     """A client that sends each request to all servers, and retries every 90 ms."""
 
+    refusal_is_final = True
+
     def on_start(self) -> None:
         super().on_start()
         self.set_timer("again", 90)
@@ -39,6 +41,8 @@ class App(OpenLoop):
 
 class Insists(OpenLoop):
     """A client that sends its request to one server only, and retries every 20 ms."""
+
+    refusal_is_final = True
 
     def on_start(self) -> None:
         super().on_start()

@@ -56,6 +56,7 @@ class Impatient(OpenLoop):
     """A client that sends each request to some of the servers, and does not retry."""
 
     reach = 1.0  # the probability that a request is also sent to each other server
+    refusal_is_final = True
 
     def on_timer_begin(self) -> None:
         super().on_timer_begin()

@@ -102,6 +102,8 @@ class Visitor(OpenLoop):
 class Operator(OpenLoop):
     """Requests a rebuild, and retries until it is acknowledged."""
 
+    refusal_is_final = True
+
     def request_fields(self, op: Op) -> dict[str, Any]:
         return {"points": op.value}
 

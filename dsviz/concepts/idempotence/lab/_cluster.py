@@ -103,6 +103,7 @@ class Careless(Buyer):
     """An app of somebody else, which uses a key for two payments. It tries again as well."""
 
     __label__ = "other app"
+    refusal_is_final = True
 
     def on_timer_begin(self) -> None:
         super().on_timer_begin()

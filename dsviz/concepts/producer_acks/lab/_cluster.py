@@ -26,6 +26,8 @@ class App(OpenLoop):
 class Reader(OpenLoop):
     """Reads the whole log from the leader."""
 
+    refusal_is_final = True
+
     def on_timer_begin(self) -> None:
         super().on_timer_begin()
         for other in BROKERS[1:]:

@@ -92,6 +92,7 @@ class Producer(OpenLoop):
     """Numbers its records, and sends each to all brokers until one acknowledges it."""
 
     __label__ = "producer"
+    refusal_is_final = True
 
     def on_start(self) -> None:
         self.numbers: dict[str, int] = {}

@@ -73,6 +73,7 @@ class Buyers(OpenLoop):
     """Order seats, and ask the other desk when they hear nothing."""
 
     __label__ = "buyers"
+    refusal_is_final = True
 
     def request_fields(self, op: Op) -> dict[str, Any]:
         return {"order": op.value}

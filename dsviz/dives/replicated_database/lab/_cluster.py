@@ -55,6 +55,8 @@ class Monitor(Node):
 class App(OpenLoop):
     """Sends each request to every server, retries it, and remembers the LSN of its writes."""
 
+    refusal_is_final = True
+
     def on_start(self) -> None:
         self.position = 0
         super().on_start()

@@ -23,6 +23,7 @@ class App(OpenLoop):
     """Sends a request to a1 and to the last server that answered, and retries at all servers."""
 
     role = "client"
+    refusal_is_final = True
 
     def on_start(self) -> None:
         super().on_start()
