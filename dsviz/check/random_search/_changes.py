@@ -16,7 +16,8 @@ def in_words(small: Any, given: Any) -> list[str]:
         lines.append(f"It lasts {small.duration:,g} ms instead of {given.duration:,g} ms.")
     for client, operations in _changed_operations(small, given).items():
         name = small._cast.get(client, {}).get("name", client)
-        lines.append(f"Operations of {name}: {'; '.join(map(_told, operations)) or 'none'}.")
+        told = (_told(op, operations_of(given.nodes[client])) for op in operations)
+        lines.append(f"Operations of {name}: {'; '.join(told) or 'none'}.")
     return lines
 
 
@@ -57,9 +58,11 @@ def _changed_operations(small: Any, given: Any) -> dict[str, tuple[Any, ...]]:
     return {name: own for name, own in every.items() if own != operations_of(given.nodes[name])}
 
 
-def _told(op: Any) -> str:
-    when = "" if op.at is None else f" at {op.at:,g} ms"
-    return f"{request_text(op.f, op.key, op.value)}{when}"
+def _told(op: Any, given: Sequence[Any]) -> str:
+    """The time is needed only if the text does not tell which of the given operations it is."""
+    text = request_text(op.f, op.key, op.value)
+    alike = [one for one in given if request_text(one.f, one.key, one.value) == text]
+    return text if op.at is None or alike == [op] else f"{text} at {op.at:,g} ms"
 
 
 def _list(name: str, items: Sequence[str]) -> list[str]:

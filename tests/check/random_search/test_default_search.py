@@ -295,7 +295,7 @@ def test_operations_are_removed_only_for_a_check_that_allows_it(schedule):
     assert found.scenario.nodes["app"].operations == given.nodes["app"].operations
     assert not is_violated(found.scenario.with_nodes(db=Durable), found.seed)
     free = hunt(cluster(Unsynced, any_workload(lambda trace: linearizable(trace))), 200, schedule)
-    assert "\nOperations of app: write x = 1 at 10 ms; read x at " in str(free)
+    assert "\nOperations of app: write x = 1; read x" in str(free)
 
 
 @pytest.mark.parametrize("schedule", [None, Schedule(PowerLoss)])
