@@ -18,6 +18,7 @@ class Payer(OpenLoop):
     again = 200.0  # ms to wait for an answer
     timeout = 60_000.0  # ms after which it gives up
     apis: tuple[str, ...] = APIS
+    refusal_is_final = True
 
     def on_timer_begin(self) -> None:
         super().on_timer_begin()
