@@ -11,6 +11,7 @@ from time import process_time
 import pytest
 
 from dsviz.check.random_search.explore import hunt
+from dsviz.check.random_search.reduce import parts_of
 from dsviz.commands.hunt import targets
 from dsviz.commands.replay import recalled, stored
 from dsviz.trace import _names
@@ -92,6 +93,8 @@ def test_no_other_seed_leads_to_a_much_smaller_run(system, variant):
     """1-minimal is not smallest: so the smallest of many, each shrunk from another seed."""
     (target,) = targets(system, variant)
     failing = (n for n in range(400) if hunt(target.make, [n], target.schedules, shrink_budget=1))
-    sizes = [sought(system, variant, [seed])[1].size for seed in islice(failing, 12)]
-    first = sought(system, variant, range(HUNTED[system, variant][1]))[1].size
-    assert first <= 1.1 * min(sizes)
+    others = [sought(system, variant, [seed])[1] for seed in islice(failing, 12)]
+    first = sought(system, variant, range(HUNTED[system, variant][1]))[1]
+    # Only some checks let operations go, and a restart belongs to its crash.
+    alike = [one for one in others if one.verdict.check == first.verdict.check]
+    assert len(parts_of(first.scenario)) <= 1.1 * min(len(parts_of(one.scenario)) for one in alike)
