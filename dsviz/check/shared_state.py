@@ -8,22 +8,41 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress
 from copy import copy
 from dis import Instruction, get_instructions
-from functools import partial
 from inspect import signature, unwrap
 from itertools import count
 from types import CodeType, FunctionType, ModuleType
-from typing import Any
+from typing import Any, NamedTuple
 
 from dsviz.errors import DsvizError
+from dsviz.sim.values import FrozenDict
 
 REAL = "a real cluster"
 _CONTAINERS = (list, dict, set, deque, bytearray, count)
 _REFILLABLE = (list, dict, set, deque)
-_STORES = ("STORE_ATTR", "STORE_GLOBAL")
-_VALUES = (int, float, str, tuple, frozenset, type(None))
+_STORES = ("STORE_GLOBAL", "STORE_DEREF")
+_VALUES = (bool, int, float, str, tuple, frozenset, type(None))
 
 #: A second check may put the same items into a container again, and so leave it unchanged.
 _changed_before: deque[object] = deque(maxlen=20)
+
+
+class _Variable(NamedTuple):
+    """A name in a class, or one that a function uses. An override has the name of its base."""
+
+    holder: Any
+    name: str
+    description: str
+    is_assigned: bool = False  # by the function, as a `global` or a `nonlocal`
+
+
+class _Unassigned:
+    """Stands in for a class attribute and reads like it, until an assignment replaces it."""
+
+    def __init__(self, value: object) -> None:
+        self.value = value
+
+    def __get__(self, instance: object, owner: type | None = None) -> object:
+        return self.value
 
 
 class SharedState:
@@ -31,30 +50,31 @@ class SharedState:
 
     def __init__(self, classes: Iterable[type]) -> None:
         self._classes = list(classes)
-        self._assigned: set[str] = set()
+        self._assigned: set[_Variable] = set()
         self._before = {key: _contents(value) for key, value in self._variables()}
 
     def warning(self, elsewhere: str = "the grader") -> str | None:
         """Name a variable that has been changed since, and say what to do."""
-        for (holder, name), value in self._variables():
+        for variable, value in self._variables():
             is_known = any(value is one for one in _changed_before)
             if (
                 is_known
-                or name in self._assigned
-                or _contents(value) != self._before.get((holder, name))
+                or variable in self._assigned
+                or _contents(value) != self._before.get(variable)
             ):
                 if isinstance(value, _CONTAINERS) and not is_known:
                     _changed_before.append(value)
                 return (
-                    f"Your nodes change {name}. Here, all nodes and runs share it, but in "
-                    f"{elsewhere} each node has its own, and loses it in a crash. Make it an "
-                    "attribute of `self`, and set it in `on_start`."
+                    f"Your nodes change {variable.description}. Here, all nodes and runs share it, "
+                    f"but in {elsewhere} each node has its own, and loses it in a crash. Make it "
+                    "an attribute of `self`, and set it in `on_start`."
                 )
         return None
 
     def try_empty(self, run: Callable[[], object]) -> None:
         """Run once with each container emptied, which an earlier run may have filled already."""
-        containers = {id(one): one for _, one in self._variables() if isinstance(one, _REFILLABLE)}
+        values = (one for _, one in self._variables() if not isinstance(one, FrozenDict))
+        containers = {id(one): one for one in values if isinstance(one, _REFILLABLE)}
         for container in filter(None, containers.values()):
             items = copy(container)
             container.clear()
@@ -69,42 +89,31 @@ class SharedState:
                     items
                 )
 
-    def try_unset(self, run: Callable[[], object]) -> None:
-        """Likewise, run once with None in each variable whose name the code assigns to."""
-        variables = dict(self._variables())
-        functions = {holder for holder, _ in variables if isinstance(holder, FunctionType)}
-        functions |= {
-            one
-            for cls in self._classes
-            for one in vars(cls).values()
-            if isinstance(one, FunctionType)
+    def watch_assignments(self, run: Callable[[], object]) -> None:
+        """Note what the code assigns to, since a second run may assign the same value again."""
+        variables = [one for one, _ in self._variables()]
+        self._assigned |= {one for one in variables if one.is_assigned}
+        watched = {
+            one: _Unassigned(value)
+            for one in variables
+            if isinstance(one.holder, type) and type(value := vars(one.holder)[one.name]) in _VALUES
         }
-        stored = {
-            step.argval for one in functions for step in _steps(one) if step.opname in _STORES
-        }
-        for (holder, description), value in variables.items():
-            name = description.rstrip("`").rpartition("`")[2].rpartition(".")[2]
-            is_global = description == _global(name)
-            if name not in stored or value is None or not (is_global or isinstance(holder, type)):
-                continue
-            names = holder.__globals__ if is_global else vars(holder)
-            assign = names.__setitem__ if is_global else partial(setattr, holder)
-            original = names[name]
-            assign(name, None)
-            try:
-                with suppress(DsvizError):
-                    run()
-                if names[name] is not None:
-                    self._assigned.add(description)
-            finally:
-                assign(name, original)
+        for one, marker in watched.items():
+            type.__setattr__(one.holder, one.name, marker)
+        try:
+            with suppress(DsvizError):
+                run()
+        finally:
+            for one, marker in watched.items():
+                if vars(one.holder).get(one.name) is not marker:
+                    self._assigned.add(one)
+                type.__setattr__(one.holder, one.name, marker.value)
 
-    def _variables(self) -> Iterator[tuple[tuple[Any, str], Any]]:
-        """Yield each with its class or function, since an override has the name of its base."""
+    def _variables(self) -> Iterator[tuple[_Variable, Any]]:
         modules = {cls.__module__ for cls in self._classes}
         code: list[Any] = list(self._classes)
         for one in code:  # it grows while it is read
-            for name, value in _members(one) if isinstance(one, type) else _globals(one):
+            for variable, value in _members(one) if isinstance(one, type) else _globals(one):
                 module = getattr(value, "__module__", None)
                 is_own = isinstance(module, str) and (
                     module in modules or _is_users(sys.modules.get(module))
@@ -112,9 +121,9 @@ class SharedState:
                 if isinstance(value, type | FunctionType):
                     code += [unwrap(value)] if is_own and unwrap(value) not in code else []
                 elif isinstance(value, _CONTAINERS + _VALUES) or hasattr(type(value), "tobytes"):
-                    yield (one, name), value
+                    yield variable, value
                 elif is_own:
-                    yield (one, name), getattr(value, "__dict__", None)
+                    yield variable, getattr(value, "__dict__", None)
 
 
 def own_classes(nodes: Iterable[Any]) -> list[type]:
@@ -145,7 +154,7 @@ def refusing_shared_state(scenario: Any, seed: int = 0) -> Iterator[None]:
         scenario.run(seed)
     refuse()
     shared.try_empty(lambda: scenario.run(seed))
-    shared.try_unset(lambda: scenario.run(seed))
+    shared.watch_assignments(lambda: scenario.run(seed))
     refuse()
     yield
     refuse()
@@ -158,33 +167,36 @@ def _contents(value: object) -> str:
         return ""
 
 
-def _members(cls: type) -> Iterator[tuple[str, Any]]:
-    yield from (("", base) for base in cls.__bases__)
+def _members(cls: type) -> Iterator[tuple[_Variable, Any]]:
+    yield from ((_Variable(cls, "", ""), base) for base in cls.__bases__)
     for name, value in vars(cls).items():
         if isinstance(value, FunctionType) or not name.startswith("__"):
-            yield f"the class attribute `{cls.__name__}.{name}`", getattr(value, "__func__", value)
+            variable = _Variable(cls, name, f"the class attribute `{cls.__name__}.{name}`")
+            yield variable, getattr(value, "__func__", value)
 
 
-def _globals(function: FunctionType) -> Iterator[tuple[str, Any]]:
-    parameters = signature(function, follow_wrapped=False).parameters.values()
-    for one in parameters:
+def _globals(function: FunctionType) -> Iterator[tuple[_Variable, Any]]:
+    steps = list(_steps(function))
+    stored = {one.argval for one in steps if one.opname in _STORES}
+
+    def variable(kind: str, name: str) -> _Variable:
+        return _Variable(function, name, f"the {kind} `{name}`", name in stored)
+
+    for one in signature(function, follow_wrapped=False).parameters.values():
         if one.default is not one.empty and not callable(one.default):
-            yield f"a default argument of `{function.__name__}` (`{one.name}`)", one.default
+            description = f"a default argument of `{function.__name__}` (`{one.name}`)"
+            yield _Variable(function, one.name, description), one.default
     for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=True):
         with suppress(ValueError):  # it has no value yet
-            yield f"the outer variable `{name}`", cell.cell_contents
-    steps = list(_steps(function))
+            yield variable("outer variable", name), cell.cell_contents
     for name in dict.fromkeys(one.argval for one in steps if one.opname.endswith("_GLOBAL")):
         value = function.__globals__.get(name)
         if not isinstance(value, ModuleType):
-            yield _global(name), value
+            yield variable("global variable", name), value
         elif _is_users(value):
             used = vars(value).keys() & {one.argval for one in steps if isinstance(one.argval, str)}
-            yield from ((f"the variable `{name}.{one}`", vars(value)[one]) for one in sorted(used))
-
-
-def _global(name: str) -> str:
-    return f"the global variable `{name}`"
+            for member in sorted(used):
+                yield variable("variable", f"{name}.{member}"), vars(value)[member]
 
 
 def _steps(function: FunctionType) -> Iterator[Instruction]:

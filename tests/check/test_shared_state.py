@@ -27,6 +27,19 @@ SHARING = {
     "global variable `LAST`": (
         "    def data_of(self):\n        global LAST\n        LAST = 1\n        return {}\nLAST = 0"
     ),
+    "class attribute `Mine.top`": (
+        "    top = 0\n"
+        "    def data_of(self):\n        Mine.top = max(Mine.top, 1)\n        return {}"
+    ),
+    "global variable `LOW`": (
+        "    def data_of(self):\n"
+        "        global LOW\n        LOW = min(LOW, 1)\n        return {}\nLOW = 9"
+    ),
+    "outer variable `top`": (
+        "def make(top):\n    def data_of(self):\n"
+        "        nonlocal top\n        top = max(top, 1)\n        return {}\n"
+        "    return data_of\nMine.data_of = make(0)"
+    ),
     "variable `helper.DATA`": "    def data_of(self): return helper.DATA",
     "class attribute `Mine.counts`": (
         "    counts = np.zeros(5000)\n"
@@ -69,6 +82,15 @@ def test_a_default_that_a_node_overrides_for_itself_is_allowed(search):
     node = defined("    last = 0\n    def data_of(self):\n        self.last = 1\n        return {}")
     assert search(store(node)).verdict.status != "undecided"
     assert node.last == 0
+
+
+def test_constants_that_cannot_be_set_or_emptied_are_allowed():
+    node = defined(
+        "    def data_of(self): return {'y': Size.ONE.value + TABLE['x']}\n"
+        "from enum import Enum\nfrom dsviz.sim.values import FrozenDict\n"
+        "class Size(Enum): ONE = 1\nTABLE = FrozenDict(x=0)"
+    )
+    assert hunt(store(node), 20, faults=[]).ok
 
 
 def test_an_exercise_is_not_solved_with_it():

@@ -12,8 +12,7 @@ from typing import Any
 from dsviz.check.explorer.allowed import Allowed
 from dsviz.check.explorer.model import FaultModel
 from dsviz.check.explorer.mutations import Observed, Plan, mutated
-from dsviz.check.explorer.recipes import Classes, Search, Start
-from dsviz.check.explorer.swarm import storm
+from dsviz.check.explorer.recipes import Classes, Search
 from dsviz.check.explorer.timing import Timing
 from dsviz.sim.faults import Crash, Fault, Partition, PowerLoss, Restart
 from dsviz.sim.scenario import Scenario
@@ -49,9 +48,8 @@ def derived_search(
         return replace(scenario, duration=duration, faults=tuple(faults))
 
     mutation = partial(_following_the_work, timing)
-    storms = Start(cluster, lambda seed: storm(model, Random(f"{seed}/storm")), is_exact=True)
     probes = READS if adds_reads else ()
-    return _Derived("hunt", cluster, model, (), 0, probes, (storms,), mutation=mutation)
+    return _Derived("hunt", cluster, model, (), 0, probes, mutation=mutation, storm_share=1 / 3)
 
 
 def _following_the_work(

@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 from dsviz.check.explorer.crash_points import crash_points, stopped_at
 from dsviz.check.explorer.model import FaultModel, end_of
 from dsviz.check.explorer.mutations import Observed, Plan, mutated, stretched
-from dsviz.check.explorer.swarm import swarm
+from dsviz.check.explorer.swarm import storm, swarm
 from dsviz.check.verdict import Verdict
 from dsviz.sim.faults import Fault
 from dsviz.sim.node import Client, Op
@@ -61,7 +61,7 @@ class Search:
     `cluster(classes, seed, over)` returns a workload that varies with the seed, and that goes on
     for long enough after the last fault is `over`. Faults of its own, such as clock drift, are
     kept. `runs` is the budget. Clients may repeat a request whose kind is in `probes` at any time.
-    Some of the new runs vary one of the `starts`.
+    Some of the new runs vary one of the `starts`, and some of the others are storms.
     """
 
     name: str
@@ -73,6 +73,7 @@ class Search:
     starts: tuple[Start, ...] = ()
     start_share: float = 1 / 3  # of the new runs
     mutation: Callable[[FaultModel, Plan, Observed, Random], Plan] = mutated
+    storm_share: float = 0.1  # of the other new runs
 
     @property
     def is_long(self) -> bool:
@@ -88,10 +89,17 @@ class Search:
             start = random.randrange(len(self.starts))
             faults = tuple(self.starts[start].faults(seed))
             faults = faults if self.starts[start].is_exact else stretched(faults, random)
-            last = max([model.until, *map(end_of, faults)])
-            return Plan(seed, start, last + model.longest, faults)
+            return self._beyond(seed, start, faults)
+        is_storm = Random(f"{seed}/kind").random() < self.storm_share
+        if is_storm and model.allows(faults := tuple(storm(model, random))):
+            return self._beyond(seed, None, faults)
         drawn = (tuple(swarm(model, random)) for _ in range(DRAWS))
         return Plan(seed, None, model.until + model.longest, next(filter(model.allows, drawn), ()))
+
+    def _beyond(self, seed: int, start: int | None, faults: tuple[Fault, ...]) -> Plan:
+        """Return a plan whose later faults may follow the last of these."""
+        last = max([self.model.until, *map(end_of, faults)])
+        return Plan(seed, start, last + self.model.longest, faults)
 
     def after(self, plan: Plan, seen: Observed, seed: int) -> Plan:
         """Return the plan that the next seed of a recipe leads to."""

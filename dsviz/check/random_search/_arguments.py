@@ -35,8 +35,18 @@ def _seed(seed: Any) -> Any:
     return plain_number(seed)
 
 
-def check_schedules(schedules: Any) -> None:
-    """Raise DsvizError unless this is None, or makes the faults of a run."""
+def check_hunt(scenario: Any, schedules: Any, faults: Any, smallest_of: int) -> None:
+    """Raise DsvizError for arguments of `hunt` that are of the wrong kind or do not go together."""
+    if smallest_of < 1:
+        raise DsvizError(f"smallest_of={smallest_of!r} must be 1 or more")
+    if takes(scenario, 0) and not takes(scenario, 1):
+        raise DsvizError("scenario: this function takes no seed; call it, and pass what it returns")
+    _check_schedules(schedules)
+    if schedules is not None and faults is not None:
+        raise DsvizError("faults: a schedule chooses the faults itself, so pass only one of them")
+
+
+def _check_schedules(schedules: Any) -> None:
     if schedules is Schedule:
         raise DsvizError(f"schedules: the parentheses after Schedule are missing, so write {_HUNT}")
     if holds_for_any_workload(schedules) or (takes(schedules, 1) and not takes(schedules, 2)):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
 from dsviz.check.random_search.reduce import operations_of
@@ -19,6 +20,12 @@ def in_words(small: Any, given: Any) -> list[str]:
         told = (_told(op, operations_of(given.nodes[client])) for op in operations)
         lines.append(f"Operations of {name}: {'; '.join(told) or 'none'}.")
     return lines
+
+
+def as_printed(fault: Any) -> Any:
+    """Return a fault with 24 in place of 24.0, so that its printed form gives the same trace."""
+    numbers = ((name, value) for name, value in fault.to_dict().items() if type(value) is float)
+    return replace(fault, **{name: int(value) for name, value in numbers if value.is_integer()})
 
 
 def as_python(small: Any, given: Any, seed: int, made_for: int | None) -> str:

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from dsviz.check._evidence import verdict_of
 from dsviz.check.exceptions import place_of_bug
-from dsviz.check.random_search._changes import in_words
+from dsviz.check.random_search._changes import as_printed, in_words
 from dsviz.check.random_search._job import Check, Job, Seen
 from dsviz.check.random_search.found import Found
 from dsviz.check.random_search.reduce import operations_of, smaller, with_effective_restarts
@@ -37,12 +37,7 @@ def simplified(job: Job, seed: int, seen: Seen, runs: int, budget: int) -> Found
         )
     original, is_free = seen.scenario, holds_for_any_workload(seen.check)
     trials = _Trials(seen.check, seed, kept, place_of_bug(original.run(seed)))
-    start = replace(original, faults=original.faults[len(kept) :])
-    if any(
-        operations_of(start.nodes[name]) != operations_of(one) for name, one in given.nodes.items()
-    ):
-        without_reads = replace(start, nodes=given.nodes)  # that the search has added
-        start = without_reads if trials.fails(without_reads) else start
+    start = trials.with_given_work(replace(original, faults=original.faults[len(kept) :]), given)
     start = trials.cut_short(start, seen.verdict.at) if is_free else start
     result = smaller(start, trials.fails, budget, not is_free)
     again = smaller(
@@ -51,19 +46,16 @@ def simplified(job: Job, seed: int, seen: Seen, runs: int, budget: int) -> Found
     small = again.scenario
     if is_free or all(map(holds_for_any_workload, checks)):
         small = trials.lasting(small, (given.duration, original.duration))
-    whole = trials.whole(small)
-    tidy = with_effective_restarts(whole, whole.run(trials.seed))
-    is_intact = tidy.faults[: len(kept)] == kept
-    added = replace(small, faults=tidy.faults[len(kept) :]) if is_intact else small
-    small = added if trials.fails(added) else small
+    small = trials.without_idle_restarts(small)
+    small = replace(small, faults=tuple(map(as_printed, small.faults)))
     if is_free and (is_guided or in_words(small, given)):  # a correct design may fail the others
         checks = tuple(filter(holds_for_any_workload, checks))
     whole = replace(trials.whole(small), checks=checks)
     trace = whole.run(trials.seed, views=bool(whole._cast))  # for display names
-    has_operations = is_free and any(map(operations_of, small.nodes.values()))
-    parts = ["added fault" if kept else "fault"] * bool(small.faults) + [
-        "operation"
-    ] * has_operations
+    removable = {
+        "added fault" if kept else "fault": small.faults,
+        "operation": is_free and any(map(operations_of, small.nodes.values())),
+    }
     return Found(
         whole,
         trials.seed,
@@ -75,7 +67,7 @@ def simplified(job: Job, seed: int, seen: Seen, runs: int, budget: int) -> Found
         original=original,
         _given=given,
         _is_made_for_seed=callable(job.scenario),
-        _removable=" or ".join(parts),
+        _removable=" or ".join(part for part, is_there in removable.items() if is_there),
     )
 
 
@@ -110,6 +102,21 @@ class _Trials:
                 self.seed = seed
                 return True
         return False
+
+    def with_given_work(self, scenario: Scenario, given: Scenario) -> Scenario:
+        """Return a run without the reads that the search has added, if it fails then too."""
+        nodes = given.nodes.items()
+        if all(operations_of(scenario.nodes[name]) == operations_of(one) for name, one in nodes):
+            return scenario
+        candidate = replace(scenario, nodes=given.nodes)
+        return candidate if self.fails(candidate) else scenario
+
+    def without_idle_restarts(self, small: Scenario) -> Scenario:
+        """Return a run without the added restarts that have no effect, if it fails then too."""
+        whole, count = self.whole(small), len(self._kept)
+        faults = with_effective_restarts(whole, whole.run(self.seed)).faults
+        candidate = replace(small, faults=faults[count:]) if faults[:count] == self._kept else small
+        return candidate if self.fails(candidate) else small
 
     def cut_short(self, scenario: Scenario, at: float | None) -> Scenario:
         """Return a run that ends when the violation is certain, if it is one then too."""

@@ -21,11 +21,10 @@ from dsviz.check._result import Result
 from dsviz.check.exceptions import NAME as NO_ERRORS
 from dsviz.check.explorer.allowed import kinds_of
 from dsviz.check.random_search._arguments import (
-    check_schedules,
+    check_hunt,
     checks_of,
     require_schedule,
     seeds_of,
-    takes,
 )
 from dsviz.check.random_search._guided import Guided
 from dsviz.check.random_search._job import Check, Job, Schedules, Seen, seen_at
@@ -164,13 +163,7 @@ def hunt(
     whatever the `executor`; `count_all` goes through all seeds and lists every failing one. With
     `smallest_of` more than one, so many failing runs are made small and the smallest is the answer.
     """
-    if smallest_of < 1:
-        raise DsvizError(f"smallest_of={smallest_of!r} must be 1 or more")
-    if takes(scenario, 0) and not takes(scenario, 1):
-        raise DsvizError("scenario: this function takes no seed; call it, and pass what it returns")
-    check_schedules(schedules)
-    if schedules is not None and faults is not None:
-        raise DsvizError("faults: a schedule chooses the faults itself, so pass only one of them")
+    check_hunt(scenario, schedules, faults, smallest_of)
     job, kinds = Job(scenario, checks_of(check), schedules), kinds_of(faults)
     is_guided = schedules is None and bool(kinds)
     if is_guided:
@@ -179,9 +172,8 @@ def hunt(
         )
     if seeds is not None or not is_guided:
         seeds = seeds_of(200 if seeds is None else seeds)
-        seeds = (
-            seeds if isinstance(seeds, Sized) or not is_guided else [*islice(seeds, _MOST_SEEDS)]
-        )
+    if is_guided and not isinstance(seeds, Sized | None):
+        seeds = [*islice(seeds, _MOST_SEEDS)]
     total = len(seeds) if isinstance(seeds, Sized) else None
     rest = iter(range(1) if seeds is None else seeds)
     first = [*islice(rest, 1)]
