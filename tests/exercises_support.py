@@ -47,9 +47,9 @@ def _names(lesson):
 
 
 def output_of(lesson, source, whole=False):
-    """Return what the cell prints, up to its verdict or as a `whole`."""
+    """Return what the cell prints, without its own search or figure, or as a `whole`."""
     if not whole:
-        source = source[: re.search(r"(?m)^your_turn\(.*", source).end()]
+        source = re.sub(r", then=\w+", "", source)
     file = "<cell exercise>"
     linecache.cache[file] = len(source), None, source.splitlines(keepends=True), file
     with contextlib.redirect_stdout(io.StringIO()) as printed:

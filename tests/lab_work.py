@@ -12,7 +12,8 @@ from labtools import ROOT, notebook
 from dsviz import lesson
 from dsviz.grading.lab import lab_named
 from dsviz.grading.submission import read_submission, submitted
-from dsviz.lesson._lab import _check, _frontend
+from dsviz.lesson import _frontend
+from dsviz.lesson._lab import _check
 from dsviz.widgets.notebook import Notebook
 from dsviz.widgets.player import Player
 

@@ -7,7 +7,7 @@ import sys
 import pytest
 from labtools import ROOT
 
-from dsviz._resume import catch_up, drafts_of_checks, needs_of_checks, plan
+from dsviz._resume import catch_up, drafts_of_checks, plan
 from dsviz.grading._notebook.check_records import output_metadata
 
 LAB = "00-your-first-node"
@@ -94,15 +94,6 @@ def test_a_draft_in_the_kernel_is_not_checked_by_accident():
 
 def test_an_answer_brings_what_its_check_needs_but_not_the_check():
     assert Work().plan("deduplicate").cells == [*OWN[:3], "send", "retry", "deduplicate"]
-
-
-def test_a_check_needs_what_it_has_tested_even_during_an_edit():
-    work = Work()
-    for one in work.cells:
-        one["last_source"] = one["source"]
-    work["send"]["source"] = "class BasicCl"
-    needs = needs_of_checks(work.notebook, ["check-reply", "check-send"])
-    assert needs == {"check-reply": OWN[:3], "check-send": [*OWN[:3], "send"]}
 
 
 @pytest.mark.parametrize(

@@ -103,6 +103,7 @@ EXTENDED = (
     "tests/grading/test_labs.py::test_the_solution_gets_every_point",
     "tests/grading/sandbox/test_hostile.py",
     "tests/grading/test_cited_rules.py",
+    "tests/grading/test_current_code.py",
     "tests/grading/test_deep_search.py",
     "tests/grading/test_error_lines.py",
     "tests/grading/test_feedback_text.py",
@@ -166,6 +167,7 @@ EXTENDED = (
     "tests/browser/test_catching_up.py::test_an_untrusted_notebook_gets_no_cells_until_it_is_trusted",
     "tests/browser/test_catching_up.py::test_a_lesson_adds_a_cell_of_ones_own_only_on_request",
     "tests/browser/test_old_results.py::test_a_file_that_has_changed_elsewhere_is_saved_only_on_request",
+    "tests/browser/test_current_code.py::test_solved_is_marked_once_the_answer_is_edited",
     "tests/browser/test_keys.py::test_editing_and_rerunning_a_player_is_as_in_jupyter",
     # One path through each kind of page.
     "tests/browser/test_adversary.py::test_a_schedule_is_found_scored_and_shared",

@@ -113,18 +113,6 @@ def _risk_in(cell: CodeCell) -> str:
     return "runs a shell command" if is_magic or any(map(_SHELL_CALL.match, functions)) else ""
 
 
-def needs_of_checks(notebook: dict[str, Any], checks: Sequence[str]) -> dict[str, list[str]]:
-    """Return the ids of the cells that each of a lab's checks has tested."""
-    from dsviz._resume.lab import needs_in_lab
-
-    # A half-typed edit may define nothing, so the code that ran says what a check needs.
-    as_run = [
-        cell | {"source": cell.get("last_source", cell["source"])} for cell in notebook["cells"]
-    ]
-    needed = needs_in_lab(notebook["metadata"], _code_cells({"cells": as_run}), checks)
-    return {id: [cell.id for cell in cells] for id, cells in needed.items()}
-
-
 def drafts_of_checks(notebook: dict[str, Any], checks: Sequence[str]) -> dict[str, list[str]]:
     """Return the id and name of a cell that each check would test in place of a step's own."""
     from dsviz._resume.lab import drafts_in_lab
@@ -163,5 +151,4 @@ def _reply(shell: Any, name: str, notebook: dict[str, Any], argument: Any) -> Re
     if choose := {"plan": plan, "plan_unasked": plan_unasked, "catch_up": catch_up}.get(name):
         history = shell.history_manager.input_hist_raw[1:]
         return Reply(asdict(choose(notebook, argument, history, shell.user_ns)))
-    describe = {"needs_of_checks": needs_of_checks, "drafts_of_checks": drafts_of_checks}[name]
-    return Reply(describe(notebook, argument))
+    return Reply(drafts_of_checks(notebook, argument))

@@ -51,15 +51,6 @@ def cells_in_lab(
     return chosen
 
 
-def needs_in_lab(
-    metadata: dict[str, Any], cells: list[CodeCell], ids: Container[str]
-) -> dict[str, list[CodeCell]]:
-    """Return the prerequisites of the cells with these ids."""
-    notebook = {"metadata": metadata, "cells": [cell.data for cell in cells]}
-    choice = _Choice(submitted(notebook, lab_named(metadata["dsviz"]["lab"])), cells)
-    return {cell.id: choice.needed_by(cell) for cell in cells if cell.id in ids}
-
-
 def drafts_in_lab(
     metadata: dict[str, Any], cells: list[CodeCell], ids: Container[str]
 ) -> dict[str, CodeCell]:
@@ -72,8 +63,10 @@ def drafts_in_lab(
         steps = {places[name] for name in cell.assigns & places.keys()} & present
         return bool(steps) and cell.id not in {"given", *places.values()}
 
-    needed = needs_in_lab(metadata, cells, ids)
-    return {id: cell for id, found in needed.items() for cell in found if is_draft(cell)}
+    notebook = {"metadata": metadata, "cells": [cell.data for cell in cells]}
+    choice = _Choice(submitted(notebook, lab), cells)
+    checks = (cell for cell in cells if cell.id in ids)
+    return {one.id: cell for one in checks for cell in choice.needed_by(one) if is_draft(cell)}
 
 
 def _text(one: Statement) -> str:

@@ -20,9 +20,16 @@ def saved_box(name: str, answers: Mapping[str, Any]) -> tuple[int, date | None]:
         return 0, None
 
 
-def next_box(box: int, went_well: bool) -> int:
-    """Return where an answer moves an item."""
-    return min(max(box, 1) + 1, len(RESTS)) if went_well else 1
+def rescheduled(box: int, since: date | None, went_well: bool, today: date) -> tuple[int, date]:
+    """Return an item's box after an answer, and since when it is there.
+
+    Repeating an item that is not due says nothing about remembering it, so that moves nothing up.
+    """
+    if not went_well:
+        return 1, today
+    if since and priority(box, since, today)[0] == RESTING:
+        return box, since
+    return min(max(box, 1) + 1, len(RESTS)), today
 
 
 def priority(box: int, since: date | None, today: date) -> tuple[int, int]:

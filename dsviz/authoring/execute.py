@@ -122,6 +122,7 @@ def _tidied(output: nbformat.NotebookNode) -> nbformat.NotebookNode | None:
     if view in data:
         del data[view]  # refers to a widget of a kernel that is gone
     output.get("metadata", {}).pop("dsviz", None)  # a check's record, which has the time
+    output.get("metadata", {}).pop("dsviz_judged", None)  # its ids are those of this run
     if output.output_type == "execute_result":
         output.execution_count = None
     return output if data or output.output_type in ("stream", "error") else None

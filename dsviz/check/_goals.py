@@ -7,17 +7,27 @@ from contextlib import contextmanager
 from typing import Any
 
 from dsviz.check.random_search._runs import Run, Runs
-from dsviz.trace import Trace, _exception_note, _names
+from dsviz.trace import Trace, _first_bug, _names
 
 
 class NotYet(Exception):
     """The exercise is not solved. The text is one concrete reason, without the solution."""
 
 
+class HandlerRaised(Exception):
+    """A handler has raised an exception. The text is its traceback, as the trace has it."""
+
+
 def require(condition: object, reason: str) -> None:
     """Raise `NotYet` unless the condition holds."""
     if not condition:
         raise NotYet(reason)
+
+
+def require_no_exception(trace: Trace) -> None:
+    """Raise `HandlerRaised` if a handler has raised an exception in this run."""
+    if bug := _first_bug(trace):
+        raise HandlerRaised(bug[5])
 
 
 @contextmanager
@@ -46,14 +56,13 @@ def safe_runs(
 ) -> list[Trace]:
     """Return the runs that `hunt` would make, so that a goal can see whether they did their work.
 
-    Raises `NotYet` if a handler raises an exception, a check is violated, or a check is never
-    decided.
+    Raises `NotYet` if a check is violated or never decided, and `HandlerRaised`.
     """
     traces, evidence = [], Runs()
     for seed in seeds:
         faults = (*scenario.faults, *(schedule(scenario, seed) if schedule else ()))
         trace = scenario.run(seed, faults)
-        require(not (exception := _exception_note(trace)), exception)
+        require_no_exception(trace)
         verdicts = scenario.judge(trace)
         if any(verdict.status == "violated" for verdict in verdicts):
             # A check can use the nodes' display names only in a run with views, which is slower.

@@ -14,7 +14,6 @@ from types import CodeType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
 from dsviz.errors import DsvizError
-from dsviz.sim.values import FrozenDict
 
 REAL = "a real cluster"
 _CONTAINERS = (list, dict, set, deque, bytearray, count)
@@ -73,11 +72,13 @@ class SharedState:
 
     def try_empty(self, run: Callable[[], object]) -> None:
         """Run once with each container emptied, which an earlier run may have filled already."""
-        values = (one for _, one in self._variables() if not isinstance(one, FrozenDict))
-        containers = {id(one): one for one in values if isinstance(one, _REFILLABLE)}
+        containers = {id(one): one for _, one in self._variables() if isinstance(one, _REFILLABLE)}
         for container in filter(None, containers.values()):
-            items = copy(container)
-            container.clear()
+            try:
+                items = copy(container)
+                container.clear()
+            except DsvizError:  # it came in a message, and cannot be changed
+                continue
             try:
                 with suppress(DsvizError):  # the nodes may need a table that they only read
                     run()

@@ -15,7 +15,7 @@ from dsviz.grading._in_kernel.step_classes import unwritten
 from dsviz.grading._lab_data import deployment
 from dsviz.grading._lab_data.recording import guide_of
 from dsviz.grading.sandbox.child_node import why_not_loaded
-from dsviz.grading.source import FAILED, compiled, executed
+from dsviz.grading.source import compiled, executed, first_error
 from dsviz.grading.submission import read_submission
 from dsviz.real._gateway import gateway_for
 from dsviz.sim.node import Client, Node
@@ -34,11 +34,11 @@ def from_notebook(path: Path) -> System:
         raise DsvizError(f"{path} is a lab without steps; copy its classes into a Python file")
     try:
         classes = executed(compiled(submission.code()))
-    except (SyntaxError, ValueError) as error:
-        raise DsvizError(f"{path}: {why_not_loaded(error)}") from None
+    except ValueError as unreadable:
+        raise DsvizError(f"{path}: {why_not_loaded(unreadable)}") from None
     guide = guide_of(lab)
     if missing := set(guide.finished) - set(classes):
-        reason = f" ({why_not_loaded(classes[FAILED])})" if FAILED in classes else ""
+        reason = f" ({why_not_loaded(error)})" if (error := first_error(classes)) else ""
         raise DsvizError(f"{path} does not define {listed(missing)}{reason}; fix it, and save it")
     if found := unwritten(guide, [classes[name] for name in guide.finished]):
         raise DsvizError(f"{'.'.join(found)} is not written yet; finish the lab, and save it")

@@ -14,7 +14,6 @@ from dsviz.check.shared_state import SharedState
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._feedback.reporter import Diagnose, Reporter
 from dsviz.grading._in_kernel.dry_run import objection
-from dsviz.grading._in_kernel.given_code import update_given_code
 from dsviz.grading._in_kernel.step_classes import with_lab_names
 from dsviz.grading._notebook.lab_versions import Version1Error, names_in, require_current
 from dsviz.grading.grade import Progress, mark_answers
@@ -47,7 +46,6 @@ def check(
         chosen = _lab(lab, work, cells)
         work = with_lab_names(chosen, work)
         classes = [item for item in work if isinstance(item, type)]
-        update_given_code(chosen, classes, cells)
         shared = SharedState(classes)
         marks = _marks(chosen, work, step, cells)
         if warning := shared.warning():

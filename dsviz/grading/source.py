@@ -1,7 +1,7 @@
 """A submission's code cells, made into classes: the same way for practice, tests and the judge.
 
-Only the process of a node (`dsviz.grading.sandbox.child`) and tests on trusted code call
-`executed`.
+Only the process of a node (`dsviz.grading.sandbox.child`), a learner's own kernel and tests on
+trusted code call `executed`.
 """
 
 from __future__ import annotations
@@ -23,24 +23,32 @@ from dsviz.trace import Message
 #: What a graded cell finds without importing it; ``from dsviz import Node`` works as well.
 GIVEN = {"Node": Node, "Message": Message, "DsvizError": DsvizError, "DiskError": DiskError}
 
-#: Where `executed` keeps the first statement that failed, as its error.
+#: Where `executed` keeps the first error of each cell, by the cell's file name.
 FAILED = "__failed__"
+MODULE = "submission"
 
 
 def compiled(cells: Mapping[str, str]) -> list[CodeType]:
     """Compile cells, named by their grade ids, statement by statement. Nothing is executed.
 
-    Raises SyntaxError and ValueError for text that is not Python.
+    A cell with a syntax error defines nothing, as in a notebook, and the other cells still count.
+    Its code raises that error, and comes first. Raises ValueError for text with a zero byte.
     """
     codes: list[CodeType] = []
+    broken: list[CodeType] = []
     flags = ast.PyCF_ALLOW_TOP_LEVEL_AWAIT  # as in a notebook, where __future__ imports last too
     for name, source in cells.items():
         file = f"<cell {name}>"
         lines = source.splitlines(keepends=True)
         linecache.cache[file] = (len(source), None, lines, file)  # so that errors quote the line
-        statements, flags = _compiled_cell(source, file, flags)
-        codes += statements
-    return codes
+        try:
+            statements, flags = _compiled_cell(source, file, flags)
+        except SyntaxError as error:
+            place = file, error.lineno, error.offset, None
+            broken.append(compile(f"raise {type(error).__name__}{error.msg, place}", file, "exec"))
+        else:
+            codes += statements
+    return broken + codes
 
 
 @lru_cache(maxsize=128)  # finding a cause compiles many variants that differ in one cell
@@ -54,23 +62,28 @@ def _compiled_cell(source: str, file: str, flags: int) -> tuple[tuple[CodeType, 
     return tuple(codes), flags
 
 
-def executed(codes: list[CodeType]) -> dict[str, Any]:
-    """Run compiled cells one after the other in a fresh namespace, and return it.
+def executed(codes: list[CodeType], **names: Any) -> dict[str, Any]:
+    """Run compiled cells one after the other in a fresh namespace with `names`, and return it.
 
     A statement that fails is left out, and its error kept: a cell may end with the picture or the
     check of a notebook, or import a library that its class does not use.
     """
-    module = ModuleType("submission")
+    module = ModuleType(MODULE)
     sys.modules[module.__name__] = module  # dataclasses look their module up
     namespace = module.__dict__
-    namespace.update(GIVEN, display=_shown_nowhere)
+    namespace.update(GIVEN, display=_shown_nowhere, **names)
     for code in codes:
         try:
             if not code.co_flags & CO_COROUTINE:  # nothing is waited for here
                 exec(code, namespace)
         except Exception as error:
-            namespace.setdefault(FAILED, error)
+            namespace.setdefault(FAILED, {}).setdefault(code.co_filename, error)
     return namespace
+
+
+def first_error(namespace: Mapping[str, Any]) -> Exception | None:
+    """Return the error that most likely explains why `executed` has not defined a class."""
+    return next(iter(namespace.get(FAILED, {}).values()), None)
 
 
 def _shown_nowhere(*things: Any, **options: Any) -> None:

@@ -11,11 +11,13 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 from dsviz.answers import answer, forget, keep
 from dsviz.errors import DsvizError
+from dsviz.lesson import _frontend
 from dsviz.widgets.notebook import Notebook
 
 __all__ = [
@@ -83,15 +85,17 @@ def open_lab(slug: str) -> Any:
     return (ProblemStages if is_problem(str(slug)) else LabPictures)(slug, _cells)
 
 
-def your_turn(lesson: str, *answer: Any) -> None:
-    """Print whether a lesson's exercise is "Solved" or "Not yet", and why.
+def your_turn(lesson: str, *answer: Any, then: Callable[[], Any] | None = None) -> None:
+    """Show whether a lesson's exercise is "Solved" or "Not yet", and why.
 
     `answer` is what the exercise's cell defines, as in ``your_turn("04-quorum", MyCoordinator())``.
-    Nothing is saved. Raises DsvizError for a lesson without an exercise.
+    `then` returns or yields the cell's own searches and figures, which are shown below the verdict
+    as far as they agree with it. Raises DsvizError for a lesson without an exercise.
     """
-    from dsviz.lesson._exercises import verdict_on
+    from dsviz.lesson._exercises import judged_in, verdict_on
 
-    print(verdict_on(lesson, *answer), end="\n\n", flush=True)
+    verdict, cells = verdict_on(lesson, *answer, then=then), _cells()
+    _frontend.display(replace(verdict, judged=judged_in(cells)) if cells else verdict)
 
 
 def quiz(lesson: str, part: str | None = None) -> Any:

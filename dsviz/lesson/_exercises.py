@@ -3,43 +3,101 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import redirect_stderr, redirect_stdout
+from dataclasses import replace
 from importlib import import_module
 from pathlib import Path
 from typing import Any
 
-from dsviz.check._goals import NotYet
-from dsviz.check.shared_state import REAL, SharedState, own_classes
+from dsviz._cells.judged import dependencies
+from dsviz._cells.magics import python_of
+from dsviz._cells.statements import statements
+from dsviz.check._goals import HandlerRaised, NotYet
+from dsviz.check._result import Result
+from dsviz.check.random_search.found import runs_of
+from dsviz.check.shared_state import REAL, SharedState
 from dsviz.errors import DsvizError
-from dsviz.sim._tracebacks import own_frames
-from dsviz.sim.node import Node
-from dsviz.sim.slot import in_words
+from dsviz.lesson._exercise_verdict import ExerciseVerdict
+from dsviz.lesson._learners_code import Answer, FunctionWatchdog, Printed
+from dsviz.sim._watchdog import StuckHandlerError
+from dsviz.sim.slot import explained
 
 _PACKAGE = Path(__file__).parents[1]
+_PRIVATE_CLASS = re.compile(r"\b_[A-Z][a-z]\w*(?= has no )")
 
 
-def verdict_on(lesson: str, *answer: Any) -> str:
-    """Return "Solved" or "Not yet", followed by a reason."""
-    goal = _goal_of(lesson)
-    nodes = [one for one in answer if issubclass(one if isinstance(one, type) else type(one), Node)]
-    shared = SharedState(own_classes(nodes))
-    verdict = _verdict(goal, answer)
-    warning = shared.warning(REAL)
-    return f"Not yet. {warning}" if warning else verdict
+def verdict_on(lesson: str, *parts: Any, then: Callable[[], Any] | None = None) -> ExerciseVerdict:
+    """Return "Solved" or "Not yet" with a reason, and what of `then`'s results agrees with that."""
+    goal, answer, printed = _goal_of(lesson), Answer(parts), Printed()
+    shared = SharedState(answer.classes)
+    with redirect_stdout(printed), redirect_stderr(printed):
+        try:
+            verdict = _judged(goal, parts, answer)
+            if warning := shared.warning(REAL):
+                verdict = ExerciseVerdict(False, warning)
+            elif not verdict.is_solved and (reason := _missing_return(answer)):
+                verdict = ExerciseVerdict(False, reason)
+            elif then is not None:
+                verdict = _with_figure(verdict, then)
+        except Exception as error:  # in the learner's code, or because of what that returned
+            verdict = ExerciseVerdict(False, _missing_return(answer) or _raised(error, answer))
+    return replace(verdict, printed=str(printed))
 
 
-def _verdict(goal: Callable[..., str], answer: tuple[Any, ...]) -> str:
+def judged_in(cells: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the cells that the one that is running depends on."""
+    own = max(cells, key=lambda cell: cell.get("execution_count") or 0)
+    names = {name for one in statements(python_of(own["source"])) for name in one.uses}
+    ids, _ = dependencies({cell["id"]: cell["source"] for cell in cells}, names)
+    return {"cells": sorted({own["id"], *ids}), "names": []}
+
+
+def _judged(goal: Callable[..., str], parts: Sequence[Any], answer: Answer) -> ExerciseVerdict:
     try:
-        return f"Solved. {goal(*answer)}"
+        with answer.in_separate_processes(), FunctionWatchdog():
+            return ExerciseVerdict(True, goal(*parts))
     except NotYet as reason:
-        return f"Not yet. {reason}"
-    except Exception as error:  # in a function of the learner's, or because of what one returned
-        frames = own_frames(error)
-        own = [frame for frame in frames if not Path(frame.filename).is_relative_to(_PACKAGE)]
-        if not own:
-            return f"Not yet. Your answer could not be checked: {in_words(error)}"
-        place = f"in {own[-1].name}, line {own[-1].lineno}: {own[-1].line}"
-        return f"Not yet. Your code raised an exception {place}: {in_words(error)}"
+        call = answer.unstable_call
+        cause = call and f" The result of {call} is different in each process."
+        return ExerciseVerdict(False, f"{reason}{cause}")
+
+
+def _with_figure(verdict: ExerciseVerdict, then: Callable[[], Any]) -> ExerciseVerdict:
+    """Only a search that has found a violation is known to agree with "Not yet"."""
+    made = then()
+    results = list(made) if isinstance(made, Iterator) else [made]
+    for one in results:
+        if isinstance(one, Result) and one.verdict.status == "violated":
+            reason = one.verdict.sentence if verdict.is_solved else verdict.reason
+            return ExerciseVerdict(False, reason, str(one))
+    lines = filter(None, map(_as_figure, results)) if verdict.is_solved else ()
+    return replace(verdict, figure="\n".join(lines))
+
+
+def _as_figure(result: Any) -> str:
+    """A search's own text also says what it has not tested, but the goal has tested that."""
+    if not isinstance(result, Result):
+        return "" if result is None else str(result)
+    runs = getattr(result, "runs", 0)
+    return f"The search found no violation in {runs_of(runs)}." if runs else ""
+
+
+def _missing_return(answer: Answer) -> str:
+    if (function := answer.without_return()) is None:
+        return ""
+    place = f"`{function.__name__}`, in line {function.__code__.co_firstlineno},"
+    return f"{place} has to return its result, but it has no `return` statement with a value."
+
+
+def _raised(error: Exception, answer: Answer) -> str:
+    if isinstance(error, StuckHandlerError):
+        return f"Your code did not return, so it was stopped {error.place}"
+    report = str(error) if isinstance(error, HandlerRaised) else explained(error)
+    *frames, said = _PRIVATE_CLASS.sub("it", report).splitlines()
+    if place := answer.place_in(frames):
+        return f"Your code raised an exception {place}: {said}"
+    return f"Your answer could not be checked: {said}"
 
 
 def _goal_of(lesson: str) -> Callable[..., str]:

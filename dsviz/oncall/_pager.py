@@ -56,6 +56,7 @@ class Desk(Kit):
         self._incident = from_code(code) if code else None
         self._done: tuple[Answer, Outcome] | None = None
         self._debriefed: set[str] = set()  # a second try at these does not count
+        self._counts = False  # whether the last answer could add to the tally
         super().__init__()
 
     def begin(self, id: Any = None) -> None:
@@ -93,8 +94,8 @@ class Desk(Kit):
         answer, outcome = Answer(where, what, pins, action), current.act(action)
         if self._steps:
             keep(FIRST_INCIDENT, True)
-        counts = not self._steps and current.code not in self._debriefed
-        if counts and is_solved(current, answer, outcome):
+        self._counts = not self._steps and current.code not in self._debriefed
+        if self._counts and is_solved(current, answer, outcome):
             keep(solved_key(current.page, current.cause.id), True)
         self._done = answer, outcome
         self._debriefed.add(current.code)
@@ -131,6 +132,7 @@ class Desk(Kit):
             "actions": list(current.actions.items()),
             "hints": current.cause.hints,
             "steps": [{key: current.worded(step[key]) for key in step} for step in self._steps],
+            "counts": self._counts,
             "debrief": self._done and debrief(current, *self._done),
         }
 

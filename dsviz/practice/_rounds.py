@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from dsviz.answers import keep, kept
-from dsviz.answers._schedule import DUE, NEW, RESTING, next_box, priority, saved_box
+from dsviz.answers._schedule import DUE, NEW, priority, rescheduled, saved_box
 from dsviz.content import PLACEMENT, concepts
 from dsviz.practice._kinds import Generator, kinds, lessons, own_kinds
 from dsviz.widgets.kit import practice as cards
@@ -59,10 +59,8 @@ class Round:
         keep(f"{kind.id}/streak", run)
         if run == STREAK:
             keep(kind.id, True)
-        # Repeating a kind on the same day says nothing about remembering it next week.
-        if not right or _priority(kind, answers)[0] != RESTING:
-            box = next_box(saved_box(kind.id, answers)[0], right)
-            keep(f"{kind.id}/box", [box, cards._today().isoformat()])
+        box, since = rescheduled(*saved_box(kind.id, answers), right, cards._today())
+        keep(f"{kind.id}/box", [box, since.isoformat()])
 
 
 class Drill(Round):
@@ -114,6 +112,7 @@ class Placement(Round):
         super().__init__()
         self.advice: dict[str, str] = placement_advice() if resume else {}
         self.minutes = 0.0
+        self._replaces = not resume and bool(placement_advice())
         slugs = {one.number: one.slug for one in concepts() if one.slug in lessons()}
         self._before: dict[str, set[str]] = {}
         for one in concepts():
@@ -143,7 +142,19 @@ class Placement(Round):
         self.advice[kind.lesson] = "skip" if right else "take"
         for other in self._before[kind.lesson] if right else self._after(kind.lesson):
             self.advice.setdefault(other, "skim" if right else "take")
-        keep(PLACEMENT, dict(sorted(self.advice.items())))
+        if not self._replaces:  # then another tab may have added to it, and nothing is lost
+            keep(PLACEMENT, dict(sorted((placement_advice() | self.advice).items())))
+        elif self.next() is None:  # an earlier result stays until this test is finished
+            keep(PLACEMENT, dict(sorted(self.advice.items())))
+
+
+class LastPlacement(Round):
+    """No question, and so only the result of the last placement test."""
+
+    name = Placement.name
+
+    def next(self) -> None:
+        return None
 
 
 def placement_advice() -> dict[str, str]:

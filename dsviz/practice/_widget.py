@@ -36,7 +36,7 @@ class Questions(Kit):
 
     _esm = script("questions")
     _css = style(HERE / "kit.css", HERE / "questions.css")
-    verbs = ("_follow", "drill", "review", "place", "answer", "watch", "go_on", "leave")
+    verbs = ("_follow", "drill", "review", "place", "_reopen", "answer", "watch", "go_on", "leave")
 
     def __init__(self, lesson: str | None, play: Callable[[Any], None]) -> None:
         self._lesson, self._play = lesson, play
@@ -60,6 +60,9 @@ class Questions(Kit):
 
     def place(self, resume: Any = False) -> None:
         self._begin(_rounds.Placement(bool(resume)))
+
+    def _reopen(self) -> None:
+        self._begin(_rounds.LastPlacement())
 
     def leave(self) -> None:
         self._begin(None)

@@ -26,6 +26,8 @@ _DEBUGGERS = ("bdb", "pdb", "pydevd", "_pydevd_bundle", "debugpy")
 class StuckHandlerError(DsvizError):
     """A handler did not return in time. The run has no result."""
 
+    place = ""  # as in "in on_read, line 3: while True:"
+
 
 class _Interrupt(BaseException):
     """Not an Exception, because the kernel would take that for a crash of the node."""
@@ -37,12 +39,14 @@ class Watchdog:
     A handler is whatever the simulator calls, or the module in the file `dispatcher`.
     """
 
+    grace = 0.0  # seconds beyond the limit
+
     def __init__(self, dispatcher: str = "") -> None:
         self._dispatcher = dispatcher
         self._handler: FrameType | None = None  # keeping it prevents the reuse of its identity
         self._samples = 0
         self._seen: dict[FrameType, int] = {}  # in how many samples each running call has been
-        self._report = ""
+        self._report = self._place = ""
 
     def __enter__(self) -> None:
         self._limit = _limit()
@@ -58,7 +62,9 @@ class Watchdog:
         self._frame = self._handler = None
         self._seen = {}
         if kind is _Interrupt:
-            raise StuckHandlerError(self._report) from None
+            stuck = StuckHandlerError(self._report)
+            stuck.place = self._place
+            raise stuck from None
 
     def sample(self) -> None:
         """Look at the watched thread, and interrupt it if it has been in one handler too long."""
@@ -67,12 +73,14 @@ class Watchdog:
         self._samples = self._samples + 1 if handler is self._handler else 0
         self._handler = handler
         seen = self._seen = {frame: self._seen.get(frame, 0) + 1 for frame in frames}
-        overdue = self._samples * INTERVAL_S - self._limit
+        overdue = self._samples * INTERVAL_S - self._limit - self.grace
         if not frames or overdue < 0:
             return
         # A helper that a loop keeps calling does return, so each of its calls is seen only briefly.
         stuck = [frame for frame in frames if 2 * seen[frame] > self._samples + 1]
-        self._report = _report(_innermost_own(stuck or frames), self._limit)
+        inner = _innermost_own(stuck or frames)
+        self._place = "in {}, line {}: {}".format(inner.f_code.co_name, *_enclosing_loop(inner))
+        self._report = _report(inner, self._place, self._limit)
         if 4 * INTERVAL_S <= overdue < 5 * INTERVAL_S:  # a blocking call ignores the interrupt
             print(f"{self._report}. Interrupt Python to stop it.", file=sys.stderr, flush=True)
         _interrupt(self._thread)
@@ -105,14 +113,13 @@ def _limit() -> float:
     return float(text)
 
 
-def _report(inner: FrameType, limit: float) -> str:
-    line, source = _enclosing_loop(inner)
+def _report(inner: FrameType, place: str, limit: float) -> str:
     return (
-        f"{inner.f_code.co_qualname} has not returned after {limit:g} seconds (in "
-        f"{inner.f_code.co_name}, line {line}: {source}). A handler has to return before anything "
-        "else can happen, so it cannot wait for a message or for time to pass. Save what is "
-        "pending in self, and continue in the handler of the reply or of a timer. If it only "
-        f"needs more time to compute, set the environment variable {VARIABLE}"
+        f"{inner.f_code.co_qualname} has not returned after {limit:g} seconds ({place}). "
+        "A handler has to return before anything else can happen, so it cannot wait for a message "
+        "or for time to pass. Save what is pending in self, and continue in the handler of the "
+        "reply or of a timer. If it only needs "
+        f"more time to compute, set the environment variable {VARIABLE}"
     )
 
 

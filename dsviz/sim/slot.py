@@ -217,6 +217,8 @@ class Handlers(dict):
 
     def __missing__(self, kind: str) -> Callable[[Message], None]:
         def refuse(message: Message) -> None:
+            if self._slot.template._ignores_other_kinds:
+                return
             raise DsvizError(
                 f"{self._slot.name} got a message of kind {kind!r} but "
                 f"{type(self._slot.template).__name__} has no on_{kind}; it handles {listed(self)}"

@@ -287,15 +287,19 @@ def _exception_text(row: tuple) -> str:
     return f"{row[3]} crashed at {row[0]:,.0f} ms {place}: {error}"
 
 
-def _exception_note(trace: Trace) -> str:
-    """Return a sentence about the first exception of a run, or "" if there is none.
+def _first_bug(trace: Trace) -> tuple | None:
+    """Return the row of the first exception of a run, if there is one.
 
     A DiskError does not count: it is an injected fault, and crashing is the right response to it.
     """
-    for row in _exceptions(trace):
-        if not row[5].splitlines()[-1].startswith("DiskError:"):
-            return f"A handler raised an exception, so {_exception_text(row).rstrip('.')}."
-    return ""
+    bugs = (r for r in _exceptions(trace) if not r[5].splitlines()[-1].startswith("DiskError:"))
+    return next(bugs, None)
+
+
+def _exception_note(trace: Trace) -> str:
+    """Return a sentence about that exception, or "" if there is none."""
+    row = _first_bug(trace)
+    return f"A handler raised an exception, so {_exception_text(row).rstrip('.')}." if row else ""
 
 
 def _with_note(verdict: Any, note: str) -> Any:

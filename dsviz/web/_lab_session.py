@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Sequence
-from types import ModuleType
+from types import ModuleType, SimpleNamespace
 from typing import Any, NamedTuple
 
 from dsviz import lesson
 from dsviz._cells.magics import parsable, python_of
 from dsviz._cells.needs import needs
-from dsviz.lesson._lab import _frontend
+from dsviz.lesson import _frontend
 from dsviz.web.session import Output, Session
 
 
@@ -31,14 +31,16 @@ class LabSession(Session):
         vars(self._module).update(self.names)
         self.names = vars(self._module)
         self._page = [PageCell(number, "", source) for number, source in enumerate(cells)]
-        self._history: dict[int, tuple[int, str]] = {}  # execution count and source, by number
-        self._count = 0
 
     def install(self, show_progress: Callable[[int, int], None]) -> None:
         """Become the notebook of this process, in which `check` finds the cells and classes."""
         sys.modules["__main__"] = self._module
-        lesson._notebook = _History(self)  # type: ignore[assignment]
-        _frontend.display, _frontend.show_progress = self.display, show_progress
+        lesson._notebook = SimpleNamespace(cells=self._as_downloaded)  # type: ignore[assignment]
+        _frontend.show_progress = show_progress
+
+    def _as_downloaded(self) -> list[dict[str, Any]]:
+        """Return the cells as the grader gets them, without execution counts."""
+        return [{"cell_type": "code", "id": one.id, "source": one.source} for one in self._page]
 
     def update(self, page: Sequence[PageCell]) -> None:
         """Take the cells as they are now. From the first one that changed, all are out of date."""
@@ -50,6 +52,7 @@ class LabSession(Session):
             unchanged.add(new.number)
         self.ran &= unchanged
         self._page = page
+        self._edited = {cell.number for cell in page}
         sources = {cell.number: cell.source for cell in page}
         self.cells = [sources.get(number, "") for number in range(max(sources) + 1)]
 
@@ -65,27 +68,3 @@ class LabSession(Session):
         # Listing the cells twice lets a method use a helper that is defined below its class.
         found = {index % place for index in needs([*above, *above, own])[-1]}
         return [self._page[index].number for index in sorted(found)]
-
-    def _execute(self, number: int, source: str) -> list[Output]:
-        self._count += 1
-        self._history[number] = self._count, source
-        self._edited.add(number)
-        return super()._execute(number, source)
-
-
-class _History:
-    """Stands in for `dsviz.widgets.notebook.Notebook`."""
-
-    def __init__(self, session: LabSession) -> None:
-        self._session = session
-
-    def cells(self) -> list[dict[str, Any]]:
-        """Return the cells that have run, as they were then."""
-        history = self._session._history
-        ran = (
-            (one.id, *history[one.number]) for one in self._session._page if one.number in history
-        )
-        return [
-            {"cell_type": "code", "id": id, "execution_count": count, "source": source}
-            for id, count, source in ran
-        ]

@@ -11,7 +11,7 @@ from pathlib import Path
 from dsviz._npm import npm
 
 _SOURCES = Path(__file__).with_name("libraries")
-_ENTRIES = ("codemirror.js", "markdown.js")
+_ENTRIES = ("codemirror.js", "markdown.js", "spelling.js")
 LICENSES = "licenses.txt"
 
 

@@ -74,6 +74,8 @@ def _work(cells: Sequence[Cell], page: Sequence[Cell], lab: Lab) -> dict[str, An
         elif source.strip() and (is_editable(cell) or not is_code):
             kind = "code" if is_code else "markdown"
             added.append({"type": kind, "after": previous, "source": source})
+            if sketch := _dict(_dict(cell.get("metadata")).get("dsviz_sketch")):
+                added[-1]["sketch"] = sketch
     return {"answers": answers, "added": added}
 
 

@@ -58,7 +58,8 @@ def write_app(folder: Path, _student: Mapping[str, bytes] | None = None) -> dict
     """
     shutil.copytree(HERE / "assets", folder)
     shutil.copy(PACKAGE / "widgets/kit/paths.js", folder)
-    shutil.copy(PACKAGE / "labextension/lib/cover.js", folder)
+    for shared in ("cover.js", "old_verdicts.js"):
+        shutil.copy(PACKAGE / "labextension/lib" / shared, folder)
     libraries = bundled(ROOT / "build")
     shutil.copytree(libraries, folder / "libraries", ignore=shutil.ignore_patterns(LICENSES))
     (folder / "completions.json").write_text(json.dumps(completions()), encoding="utf-8")

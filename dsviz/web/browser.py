@@ -14,10 +14,12 @@ import anywidget  # the stand-in, as the next one
 import ipywidgets
 
 from dsviz.errors import DsvizError
+from dsviz.lesson import _frontend
 from dsviz.web._error_lines import error_lines
 from dsviz.web._loops import watch_loops
 from dsviz.web.session import Output, Session, leave_out_pictures
 from dsviz.widgets._link_text import link_as_text
+from dsviz.widgets.kit.base import Kit
 from dsviz.widgets.kit.prediction import Outcome
 from dsviz.widgets.kit.run_book import RunBook
 from dsviz.widgets.pasting import use_names
@@ -52,15 +54,15 @@ class Page:
         leave_out_pictures()
         os.environ["DSVIZ_HOME"] = str(ANSWERS.parent)
         ANSWERS.parent.mkdir(exist_ok=True)
-        ANSWERS.write_text(answers or "{}", encoding="utf-8")
-        self._answers = answers or "{}"
+        self._write(json.loads(answers or "{}"))
         self._post = post
         self._sent: set[str] = set()  # JavaScript modules that the page has by now
         about = json.loads(lesson)
         self._lab = about.get("lab")
         self.session = (self._lab_session if self._lab else Session)(about["cells"], about["needs"])
         self.session._on_start = lambda number: post({"running": number})
-        self.session._on_compile = watch_loops
+        self.session._on_compile = _frontend.on_compile = watch_loops
+        _frontend.display = self.session.display
         for number, source in about.get("edits", ()):  # what ran before Python was restarted
             with suppress(SyntaxError):
                 self.session._replace(number, source)
@@ -131,6 +133,7 @@ class Page:
         widget, module = output["widget"], output["module"]
         found = {"kind": "widget", "name": output["name"], "module": module}
         found["state"] = _for_javascript(widget.get_state())
+        found["judged"] = getattr(widget, "_metadata", {}).get(_frontend.JUDGED)
         if module not in self._sent:
             self._sent.add(module)
             found |= {"esm": output["esm"], "css": output["css"]}
@@ -147,15 +150,28 @@ class Page:
             outputs = [self._for_page(one) for one in new]
             self._post({"gone": gone, "new": outputs, "cell": self.session.now})
 
+    def _write(self, answers: dict[str, Any]) -> None:
+        self._answers = answers
+        ANSWERS.write_text(json.dumps(answers), encoding="utf-8")
+
+    def _take_answers(self, changes: str) -> None:
+        """Take what another tab or an import has changed. A null removes an answer."""
+        merged = self._answers | json.loads(changes)
+        self._write({name: value for name, value in merged.items() if value is not None})
+        self._refresh(Kit)
+
     def _keep_answers(self) -> None:
-        answers = ANSWERS.read_text(encoding="utf-8")
-        if answers != self._answers:
-            self._answers = answers
-            self._post({"answers": answers})
-            # In a notebook their cells would be run again.
-            for widget in self.session.widgets.values():
-                if isinstance(widget, Outcome) or (isinstance(widget, RunBook) and widget.happened):
-                    widget.refresh()
+        """Send only the changes, because the browser may have newer answers of other tabs."""
+        old, new = self._answers, json.loads(ANSWERS.read_bytes())
+        if changes := {name: new.get(name) for name in old | new if old.get(name) != new.get(name)}:
+            self._answers = new
+            self._post({"answers": json.dumps(changes)})
+            self._refresh(Outcome, RunBook)  # in a notebook, their cells would be run again
+
+    def _refresh(self, *kinds: type[Kit]) -> None:
+        for widget in list(self.session.widgets.values()):
+            if isinstance(widget, kinds) and "problem" not in widget._view:
+                widget.refresh()
 
 
 def _for_javascript(state: dict[str, Any]) -> dict[str, Any]:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import json
 import re
 import subprocess
 import sys
+from collections import Counter
 from collections.abc import Iterable, Iterator
-from html import escape
+from html import escape, unescape
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -24,7 +26,8 @@ UNUSED = ("pagefind-component-ui.*", "pagefind-modular-ui.*", "pagefind-highligh
 def write_index(pages: Iterable[Page], folder: Path) -> None:
     """Write Pagefind's index and scripts into `folder`."""
     with TemporaryDirectory() as scratch:
-        for number, record in enumerate(record for page in pages for record in _records(page)):
+        records = [record for page in pages for record in _records(page)]
+        for number, record in enumerate(records):
             Path(scratch, f"{number}.html").write_text(record, encoding="utf-8")
         # The command is used because Pagefind's Python API takes a tenth of a second per record.
         command = [sys.executable, "-m", "pagefind", "--site", scratch]
@@ -39,6 +42,13 @@ def write_index(pages: Iterable[Page], folder: Path) -> None:
     for pattern in UNUSED:
         for file in folder.glob(pattern):
             file.unlink()
+    (folder / "words.json").write_text(json.dumps(_words(records)), encoding="utf-8")
+
+
+def _words(records: Iterable[str]) -> list[str]:
+    """Return the words to which a misspelled one may be corrected, the most common first."""
+    text = unescape(re.sub(r"<[^>]+>", " ", " ".join(records))).lower()
+    return [word for word, _ in Counter(re.findall(r"[a-z]{3,}", text)).most_common()]
 
 
 def _records(page: Page) -> Iterator[str]:

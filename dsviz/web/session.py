@@ -24,6 +24,7 @@ from typing import Any
 import dsviz
 from dsviz._cells.needs import needs
 from dsviz.errors import DsvizError
+from dsviz.lesson._exercise_verdict import ExerciseVerdict
 
 Output = dict[str, Any]
 
@@ -164,6 +165,8 @@ class Session:
                 self.shown.append({"kind": "stored", "place": len(self.shown)})
             elif hasattr(value, "_esm"):
                 self.shown.append(self._widget(value))
+            elif isinstance(value, ExerciseVerdict):
+                self.shown.append({"kind": "html", "html": value.html(), "text": repr(value)})
             elif hasattr(value, "_repr_markdown_"):
                 text = value._repr_markdown_().removeprefix("```python\n").removesuffix("\n```")
                 self.shown.append({"kind": "code", "text": text})

@@ -1,7 +1,8 @@
-"""What stands in the notebook that a kernel belongs to, as far as it was run.
+"""What stands in the notebook that a kernel belongs to.
 
 The kernel remembers more: the old text of a cell that was changed, and cells that are deleted.
-JupyterLab says with every run which cell it is, and which ones were deleted since the last.
+JupyterLab says with every run which cell it is, and which ones were deleted since the last. In a
+lab, the course's extension also sends all the cells as they are on the page.
 """
 
 from __future__ import annotations
@@ -37,11 +38,25 @@ class Notebook:
         return notebook
 
     def cells(self) -> list[dict[str, Any]]:
-        """Return the cells in the form that they have in a notebook's file."""
-        return [
-            {"cell_type": "code", "id": name, "execution_count": count, "source": source}
-            for name, (count, source) in self._cells.items()
-        ]
+        """Return the cells as they are on the page, or else as they last ran.
+
+        They have the form that they have in a file, with `has_run` if this kernel has run them.
+        """
+        ran = {
+            id: {"cell_type": "code", "id": id, "execution_count": count, "has_run": True}
+            for id, (count, _) in self._cells.items()
+        }
+        page = self._page() or [{"id": id, "source": text} for id, (_, text) in self._cells.items()]
+        return [cell | ran.get(cell["id"], {}) for cell in page]
+
+    def _page(self) -> list[dict[str, Any]]:
+        sent = self._about().get("dsviz_page")
+        # A request also has its cell's metadata, in which a file could hide code. But no file can
+        # know the session.
+        if not isinstance(sent, dict) or "session" not in sent:
+            return []
+        is_genuine = sent["session"] == self._shell.get_parent()["header"]["session"]
+        return sent["cells"] if is_genuine else []
 
     def _begins(self, info: Any) -> None:
         """Take note of a cell that is about to be run."""

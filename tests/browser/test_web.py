@@ -434,6 +434,7 @@ def test_a_long_run_is_stopped_without_losing_code_or_what_if_runs(read):
     page.reload()
     place.get_by_text("Your edits were restored").wait_for()
     assert place.evaluate("cell => cell.editor.text") == code
+    page.once("dialog", lambda dialog: dialog.accept())
     place.get_by_role("button", name="Restore the original code").click()
     place.get_by_text("Your edits were restored").wait_for(state="hidden")
     assert "from dsviz import" in place.get_by_role("textbox").inner_text()

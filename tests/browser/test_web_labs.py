@@ -39,7 +39,7 @@ import json, sys
 from IPython import InteractiveShell
 shell, shown = InteractiveShell.instance(), []
 shell.display_formatter.active_types = ["text/plain"]
-from dsviz.lesson._lab import _frontend
+from dsviz.lesson import _frontend
 _frontend.display = shown.append
 for cell in json.load(open(sys.argv[1], encoding="utf-8"))["cells"]:
     skipped = cell["id"].startswith(("check-", "break-")) and cell["id"] != "check-all"

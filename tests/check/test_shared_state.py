@@ -101,6 +101,6 @@ def test_an_exercise_is_not_solved_with_it():
             super().on_start()
             self.seen.append(self.name)
 
-    said = verdict_on("04-quorum", Remembering())
+    said = str(verdict_on("04-quorum", Remembering()))
     assert said.startswith("Not yet. Your nodes change the class attribute `Remembering.seen`")
-    assert "Your nodes change" not in verdict_on("04-quorum", system.Coordinator())
+    assert "Your nodes change" not in str(verdict_on("04-quorum", system.Coordinator()))

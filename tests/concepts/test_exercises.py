@@ -1,15 +1,21 @@
 """Each exercise says "Solved" for a correct answer, and "Not yet" with a reason for any other."""
 
+import re
+
 import pytest
 from exercises_support import EXERCISES, edited, output_of, printed_solution, starter
 from labtools import ROOT
+from small_bank import store
 
-from dsviz import DsvizError
+from dsviz import DsvizError, hunt
 from dsviz.lesson import your_turn
+from dsviz.lesson._exercise_verdict import ExerciseVerdict
+from dsviz.sim.faults import Crash
 
 each_exercise = pytest.mark.parametrize("lesson", EXERCISES)
 #: Their marked lines run with the cell, so Python itself reports an exception there.
 VALUES = ("10-cqrs", "21-time-and-order", "24-rate-limiting")
+each_function = pytest.mark.parametrize("lesson", [one for one in EXERCISES if one not in VALUES])
 
 
 def attempts(kind):
@@ -54,20 +60,92 @@ def test_only_a_reason_that_the_cell_does_not_show_is_from_an_extra_test():
     lesson = "05-idempotence"
     hidden = output_of(lesson, edited(lesson, "if False:"), whole=True)
     assert hidden.startswith("Not yet. In an extra test, the response is lost. The customer ")
-    assert "No violation found" in hidden
+    assert "violation" not in hidden, "the cell's own search finds nothing"
     for lesson in ("05-idempotence", "13-producer-batching", "23-caching"):
         assert "extra test" not in output_of(lesson, starter(lesson))
 
 
-@pytest.mark.parametrize("lesson", [one for one in EXERCISES if one not in VALUES])
-def test_an_exception_is_the_reason_with_its_line(lesson):
-    marked = EXERCISES[lesson]["marked"]
-    line = starter(lesson).partition(marked)[0].count("\n") + 1
-    code = "if 1 / 0:" if marked.startswith("if ") else "1 / 0"
-    verdict = output_of(lesson, edited(lesson, code))
+def before_the_marked_line(lesson, code):
+    """Return the starter with a statement added, and the number of its line."""
+    source, marked = starter(lesson), EXERCISES[lesson]["marked"]
+    above, _, indent = source.partition(marked)[0].rpartition("\n")
+    return edited(lesson, edits=[(marked, f"{code}\n{indent}{marked}")]), above.count("\n") + 2
+
+
+@each_function
+def test_a_typo_is_one_sentence_with_its_line_and_no_figure(lesson):
+    source, line = before_the_marked_line(lesson, "slef")
+    output = output_of(lesson, source, whole=True)
+    assert output.startswith("Not yet. Your code raised an exception in ")
+    assert f"line {line}: slef: NameError" in output
+    assert output.count("\n") == 1
+
+
+@pytest.mark.parametrize("lesson", VALUES)
+def test_a_typo_in_a_value_stops_the_cell_before_any_verdict(lesson):
+    with pytest.raises(NameError):
+        output_of(lesson, edited(lesson, "slef"), whole=True)
+
+
+@each_function
+def test_an_endless_loop_is_one_sentence_with_its_line(lesson, monkeypatch):
+    monkeypatch.setenv("DSVIZ_HANDLER_SECONDS", "0.5")
+    source, line = before_the_marked_line(lesson, "while True: pass")
+    output = output_of(lesson, source, whole=True)
+    assert output.startswith("Not yet. Your code did not return, so it was stopped in ")
+    assert output.endswith(f", line {line}: while True: pass\n")
+
+
+@pytest.mark.parametrize("lesson", [one for one in EXERCISES if "return " in printed_solution(one)])
+def test_a_missing_return_names_the_function(lesson):
+    source = edited(lesson, printed_solution(lesson).replace("return ", ""))
+    output = output_of(lesson, source, whole=True)
+    assert re.fullmatch(r"Not yet. `\w+`, in line \d+, has to return its result.*\n", output)
+
+
+@each_exercise
+def test_printing_neither_hides_nor_changes_the_verdict(lesson):
+    source, _ = before_the_marked_line(lesson, "print('here')")
+    output, plain = (output_of(lesson, one, whole=True) for one in (source, starter(lesson)))
+    assert "here\n" in output
+    assert plain in output.replace("\n\nYour code printed:", "\n")
+    assert output.count("\n") <= plain.count("\n") + 13
+    assert output.startswith("Not yet. ") or lesson in VALUES
+
+
+@each_exercise
+def test_nothing_below_solved_reads_as_a_doubt(lesson):
+    output = output_of(lesson, edited(lesson, printed_solution(lesson)), whole=True)
+    verdict, _, figure = output.partition("\n\n")
+    assert verdict.startswith("Solved. ")
+    assert bool(figure) == ("then=" in starter(lesson))
+    assert not re.search(r"undecided|never|confidence|failed|not tested", figure)
+
+
+@each_exercise
+def test_only_a_violation_follows_not_yet(lesson):
+    for attempt in [{}, *EXERCISES[lesson]["wrong"][:2]]:
+        figure = output_of(lesson, edited(lesson, **attempt), whole=True).partition("\n\n")[2]
+        assert not figure or re.match(r"The check “.*” failed (after|in [1-9])", figure)
+
+
+def test_a_violation_in_the_cells_own_search_is_not_solved(capsys):
+    right = dict(zip("PQRSTUVWXY", (1, 2, 3, 7, 3, 4, 5, 1, 5, 6), strict=True))
+    your_turn("21-time-and-order", right, then=lambda: hunt(store(), faults=[Crash]))
+    assert capsys.readouterr().out.startswith("Not yet. ")
+
+
+@pytest.mark.parametrize("lesson", ["04-quorum", "22-transactions"])
+def test_the_cell_of_the_last_release_still_runs(lesson):
+    source = re.sub(r"(?m)^(your_turn.*), then=(\w+)\).*", r"\1)\nprint(\2())", starter(lesson))
+    verdict, figure = output_of(lesson, source, whole=True).splitlines()
     assert verdict.startswith("Not yet. ")
-    assert f"line {line}: {code}" in verdict
-    assert "ZeroDivisionError" in verdict
+    assert " of " in figure
+
+
+def test_a_verdict_shows_what_was_printed_as_text():
+    html = ExerciseVerdict(False, "<i>", "<b>1</b>", "<script>").html()
+    assert not re.search("<i>|<b>1|<script>", html)
 
 
 def test_an_answer_of_the_wrong_type_is_not_solved(capsys):

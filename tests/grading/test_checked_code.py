@@ -129,7 +129,7 @@ def test_a_failed_check_records_nothing(work):
     work.add("draft", DRAFT)
     work.passes(*work.answers, CHECK)
     assert work.run("draft", "check-all").outcome.status == "failed"
-    assert work["check-all"]["outputs"][0]["metadata"] == {}
+    assert "dsviz" not in work["check-all"]["outputs"][0]["metadata"]
     assert not work.grades_the_draft()
 
 

@@ -11,11 +11,12 @@ from dsviz import Client, Network, Node, Op, Scenario
 from dsviz.check.verdict import Verdict
 from dsviz.grading._checking.long_runs import eventual
 from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._in_kernel.checked_code import CheckedCode
 from dsviz.grading._search.judging import last_hidden
 from dsviz.grading.lab import Case, Check, lab_named
 from dsviz.grading.run import judged, run_check
 from dsviz.grading.source import compiled, executed
-from dsviz.lesson._lab import _frontend
+from dsviz.lesson import _frontend
 from dsviz.lesson._lab._check import counterexample_player
 from dsviz.lesson._lab._search import _failed_step, show_search
 from dsviz.sim.open_loop import OpenLoop
@@ -140,7 +141,8 @@ def test_the_notebooks_search_finds_what_the_grade_would(monkeypatch):
     for answer in stored("right", "long_polling"), stored("wrong", "proposes_only_once"):
         cells = notebook(LAB.slug, answer.cells)["cells"]
         classes = executed(compiled(answer.code()))
-        player = show_search(lab, {name: classes[name] for name in lab._guide.finished}, 1, cells)
+        finished = [classes[name] for name in lab._guide.finished]
+        player = show_search(lab, CheckedCode(lab, finished, cells), 1)
     right, wrong = shown
     assert right.outcome.status == "passed"
     assert wrong.outcome.title == "The search found a violation in a run of step 7."

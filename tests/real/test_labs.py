@@ -10,7 +10,8 @@ from real_support import CAPSTONE, reference
 from dsviz import DsvizError, open_lab
 from dsviz.grading._lab_data.deployment import situation
 from dsviz.grading.lab import all_labs, lab_named
-from dsviz.lesson._lab import _frontend, _real_runs
+from dsviz.lesson import _frontend
+from dsviz.lesson._lab import _real_runs
 
 ROOT = Path(__file__).parents[2]
 EXACT_TIMERS = {"06-load-balancing"}  # its checks expect timers to fire at an exact moment

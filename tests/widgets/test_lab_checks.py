@@ -13,7 +13,8 @@ from dsviz.errors import DsvizError
 from dsviz.grading._in_kernel.program import without_markers
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import lab_named
-from dsviz.lesson._lab import _check, _frontend
+from dsviz.lesson import _frontend
+from dsviz.lesson._lab import _check
 from dsviz.widgets.kit.map import ConceptMap
 from dsviz.widgets.notebook import Notebook
 from dsviz.widgets.player import Player
@@ -263,7 +264,8 @@ def test_the_finish_saves_a_program_that_runs_and_overwrites_nothing(learner, tm
     assert names["Server"].__bases__ == (names["ServerBase"],)
     playground = learner.run("playground").result
     playground.set(situation="the server loses power")
-    assert type(playground.player.scenario.nodes["s1"]) is learner.shell.user_ns["Server"]
+    server = type(playground.player.scenario.nodes["s1"])
+    assert server.on_start.__code__.co_filename == "<cell snapshot>"
 
 
 def test_validating_with_nbgrader_fails_for_an_unfinished_step(learner, monkeypatch):

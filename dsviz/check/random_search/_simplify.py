@@ -47,7 +47,8 @@ def simplified(job: Job, seed: int, seen: Seen, runs: int, budget: int) -> Found
     if is_free or all(map(holds_for_any_workload, checks)):
         small = trials.lasting(small, (given.duration, original.duration))
     small = trials.without_idle_restarts(small)
-    small = replace(small, faults=tuple(map(as_printed, small.faults)))
+    if is_guided:  # a schedule's runs are stored, with their numbers as they are
+        small = replace(small, faults=tuple(map(as_printed, small.faults)))
     if is_free and (is_guided or in_words(small, given)):  # a correct design may fail the others
         checks = tuple(filter(holds_for_any_workload, checks))
     whole = replace(trials.whole(small), checks=checks)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from dsviz._prose import joined
 from dsviz.check._goals import require, run
 from dsviz.check.serializability import Transaction, transactions
 from dsviz.concepts.transactions import cluster, demos, system
@@ -11,23 +12,26 @@ from dsviz.concepts.transactions import cluster, demos, system
 
 def goal(booking: cluster.Session) -> str:
     """Every interleaving books the room exactly once."""
-    bookings = []
+    bookings, rows = [], []
     for order in demos.interleavings(4):
         # The further turns let a longer transaction finish.
         scenario = demos.interleave(system.RepeatableRead(), {}, booking, booking, order + "AB" * 4)
         history = transactions(run(replace(scenario, checks=())))
-        bookings.append(sum(txn.committed and _books(txn) for txn in history))
+        booked = [keys for txn in history if txn.committed and (keys := _bookings(txn))]
+        bookings.append(len(booked))
+        rows.append(sorted(set().union(*booked)))
     twice, never = sum(count > 1 for count in bookings), bookings.count(0)
     require(
         not twice, f"In {twice} of {len(bookings)} interleavings, Ann and Bob both book the room."
     )
     require(not never, f"In {never} of {len(bookings)} interleavings, nobody books the room.")
+    most = max(rows, key=len)
+    require(len(most) == 1, f"One transaction books the room twice, as {joined(most)}.")
     return "Every interleaving books the room exactly once."
 
 
-def _books(txn: Transaction) -> bool:
-    """Whether it writes a booking, under the lesson's key or one that both sessions share."""
-    return any(
-        key == f"booking/{txn.name}" or (key.startswith("booking/") and value == "9:00")
-        for key, value in txn.writes.items()
-    )
+def _bookings(txn: Transaction) -> set[str]:
+    """Return the rows in which it books the room, and not those that only serve as a lock."""
+    own = {f"booking/{txn.name}"}
+    rows = ((key, value) for key, value in txn.writes.items() if key.startswith("booking/"))
+    return {key for key, value in rows if key in own or value == "9:00"}

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from dsviz.check._goals import extra_test, require, run
+from dsviz.check._goals import NotYet, extra_test, require, require_no_exception, run
 from dsviz.concepts.write_ahead_log import demos
 from dsviz.sim.faults import BitRot
 from dsviz.sim.scenario import Scenario
-from dsviz.trace import Trace, _exception_note
+from dsviz.trace import Trace
 
 #: The third and fourth share a sync, so only the fifth shows that the third was durable.
 _TRANSFERS = [(at, "A", "B", 5) for at in (30, 60, 62, 64, 100)]
@@ -44,5 +44,6 @@ def _refuses(trace: Trace) -> bool:
 
 def _require_refusal(scenario: Scenario) -> None:
     trace = scenario.run(1)
-    starts = "The database starts with the corrupt log, and loses transfers."
-    require(_refuses(trace), _exception_note(trace) or starts)
+    if not _refuses(trace):
+        require_no_exception(trace)
+        raise NotYet("The database starts with the corrupt log, and loses transfers.")

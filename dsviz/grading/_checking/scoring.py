@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
+from dsviz._prose import counted
 from dsviz.grading.lab import Check, Lab, Mark, Result, _adjustment, passing
 
 
@@ -16,7 +17,7 @@ def scored(
     The points of the marks add up to the grade, because nbgrader adds them up by itself.
     """
     most = passing(lab.points) - 1
-    marks, notes = _with_steps(lab, list(marks), most - sum(mark.max for mark in answers), run)
+    marks, notes = _with_steps(lab, list(marks), run)
     excess = sum(mark.points for mark in (*marks, *answers)) - most
     if excess > 0 and any(mark.breach for mark in marks):
         marks = _adjusted(marks[::-1], -excess)[::-1]
@@ -28,30 +29,39 @@ def scored(
 
 
 def _with_steps(
-    lab: Lab, marks: list[Mark], most: int, run: Callable[[Check], Mark]
+    lab: Lab, marks: list[Mark], run: Callable[[Check], Mark]
 ) -> tuple[list[Mark], list[str]]:
-    """Raise the points for code to what its finished steps are worth, which is at most `most`."""
-    steps = list(dict.fromkeys(check.step for check in lab.checks if check.step))
+    """Raise the points for code to what its finished steps are worth."""
     earned = sum(mark.points for mark in marks)
-    if earned >= _worth(lab, len(steps), len(steps), most):
+    if earned >= _worth(lab, len(_steps(lab))):
         return marks, []
+    worth, note = step_credit(lab, run)
+    return (_adjusted(marks, worth - earned), [note]) if worth > earned else (marks, [])
+
+
+def step_credit(lab: Lab, run: Callable[[Check], Mark]) -> tuple[int, str]:
+    """Return the points that the finished steps are worth, and a note that says so."""
+    steps = _steps(lab)
     checks = ([check for check in lab.checks if check.step == step] for step in steps)
     finished = [own[0].step for own in checks if all(run(check).holds for check in own)]
-    worth = _worth(lab, len(finished), len(steps), most)
-    if worth <= earned:
-        return marks, []
-    note = f"Your code gets {worth} of its points for the steps whose checks pass"
+    worth = _worth(lab, len(finished))
+    note = f"Your code earns {counted(worth, 'point')} for the steps whose checks pass"
     if lab._guide is None:
-        note += f" ({len(finished)} of {len(steps)}: {', '.join(map(str, finished))})"
-    else:
-        left = [lab._guide.step(step) for step in steps if step not in finished]
-        named = "; ".join(f"step {one.number}, “{one.title}”" for one in left)
-        note += f" ({len(finished)} of {len(steps)})" + (f". Still to do: {named}" if left else "")
-    return _adjusted(marks, worth - earned), [note]
+        return worth, f"{note} ({len(finished)} of {len(steps)}: {', '.join(map(str, finished))})"
+    left = [lab._guide.step(step) for step in steps if step not in finished]
+    named = "; ".join(f"step {one.number}, “{one.title}”" for one in left)
+    note += f" ({len(finished)} of {len(steps)})"
+    return worth, f"{note}. Still to do: {named}" if left else note
 
 
-def _worth(lab: Lab, finished: int, steps: int, most: int) -> int:
+def _steps(lab: Lab) -> list[str]:
+    return list(dict.fromkeys(check.step for check in lab.checks if check.step))
+
+
+def _worth(lab: Lab, finished: int) -> int:
     """Small steps share the credit. A large one is worth a point, or more if there are few."""
+    most = passing(lab.points) - 1 - sum(questions.points for questions in lab.questions)
+    steps = len(_steps(lab))
     if lab._guide is not None:
         return -(-most * finished // steps)
     return min(most, finished * max(1, most // (steps + 1)))

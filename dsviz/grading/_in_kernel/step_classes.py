@@ -10,12 +10,8 @@ from itertools import takewhile
 from types import FunctionType
 from typing import Any
 
-from dsviz._cells.magics import python_of
-from dsviz._cells.syntax import NOT_PYTHON, tree
 from dsviz.grading._lab_data.guide import Guide
-from dsviz.grading._notebook.lab_versions import class_names
 from dsviz.grading.lab import Lab
-from dsviz.grading.submission import source_of
 
 Cells = Sequence[Mapping[str, Any]]
 
@@ -26,15 +22,18 @@ def with_lab_names(lab: Lab, work: Iterable[Any]) -> tuple[Any, ...]:
     The grader looks a class up by its variable, so it accepts ``Server = MyServer``. Checks know
     a node by the name of its class, so they get an empty subclass called ``Server``.
     """
-    named: list[Any] = []
+    found: list[Any] = []
     for item in work:
         names = _lab_names(lab, item) if isinstance(item, type) else []
         if not names or item.__name__ in lab.classes:
-            named.append(item)
-        for name in names:
-            if name != item.__name__:
-                named.append(type(name, (item,), {"__module__": item.__module__}))
-    return tuple(named)
+            found.append(item)
+        found += [named(item, name) for name in names if name != item.__name__]
+    return tuple(found)
+
+
+def named(cls: type[Any], name: str) -> type[Any]:
+    """Return a class, or an empty subclass of it if it has another name."""
+    return cls if cls.__name__ == name else type(name, (cls,), {"__module__": cls.__module__})
 
 
 def _namespace(cls: type) -> Mapping[str, Any]:
@@ -46,21 +45,14 @@ def _lab_names(lab: Lab, cls: type) -> list[str]:
     return [name for name in lab.classes if _namespace(cls).get(name) is cls]
 
 
-def relink(lab: Lab, classes: Iterable[type]) -> None:
-    """Make the classes inherit from the latest version of each earlier step.
+def in_kernel(lab: Lab, classes: Iterable[type]) -> list[type]:
+    """Return the latest version of each step's class, in order, and then these classes.
 
-    Running a step's cell again defines a new class, but later steps still extend the old one. A
-    learner who fixes step 2 would otherwise see the same failure in step 8.
+    A class still extends the version that there was when its own cell ran.
     """
-    for cls in classes:
-        bases = []
-        for base in cls.__bases__:
-            latest = _namespace(cls).get(base.__name__)
-            usable = isinstance(latest, type) and _lab_names(lab, latest)
-            bases.append(latest if latest and usable and not issubclass(latest, cls) else base)
-        if tuple(bases) != cls.__bases__:
-            cls.__bases__ = tuple(bases)
-        relink(lab, bases)
+    classes = list(classes)
+    latest = (_namespace(cls).get(name) for cls in classes[:1] for name in lab.classes)
+    return [*(one for one in latest if isinstance(one, type)), *classes]
 
 
 def _functions(cls: type) -> Iterator[tuple[str, FunctionType]]:
@@ -89,21 +81,6 @@ def unwritten(guide: Guide, classes: Iterable[type]) -> tuple[str, str] | None:
         and "NotImplementedError" in unwrap(function).__code__.co_names
     ]
     return min(found)[2:] if found else None
-
-
-def with_syntax_error(guide: Guide, classes: Iterable[type], cells: Cells) -> str | None:
-    """Return a class whose cell failed to compile when it last ran, so an older version is used."""
-    used = {owner.__name__ for cls in classes for owner in cls.__mro__}
-    latest: dict[str, str] = {}
-    for cell in sorted(cells, key=lambda cell: cell.get("execution_count") or 0):
-        latest |= dict.fromkeys(class_names(source_of(dict(cell))), source_of(dict(cell)))
-    for name, source in latest.items():
-        if name in used and guide.step_of(name):
-            try:
-                tree(python_of(source))
-            except NOT_PYTHON:
-                return name
-    return None
 
 
 def defining_cells(lab: Lab, classes: Iterable[type]) -> list[dict[str, Any]]:

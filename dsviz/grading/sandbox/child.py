@@ -37,7 +37,7 @@ from dsviz.grading.sandbox._debugger import ignore_breakpoints  # noqa: E402
 from dsviz.grading.sandbox._searcher import Searcher  # noqa: E402
 from dsviz.grading.sandbox._sleep import refuse_sleep  # noqa: E402
 from dsviz.grading.sandbox.child_node import NodeProcess, why_not_loaded  # noqa: E402
-from dsviz.grading.source import FAILED, GIVEN, compiled  # noqa: E402
+from dsviz.grading.source import GIVEN, compiled, first_error  # noqa: E402
 from dsviz.grading.sandbox.system_calls import hide_memory, refuse_calls  # noqa: E402
 
 MEMORY = 512 * 1024 * 1024  # bytes of address space of a node's process
@@ -105,7 +105,7 @@ def loaded(cells: dict[str, str], codes: list | None) -> Loaded:
 
 def described(process: NodeProcess, names: list[str]) -> dict[str, Any]:
     """Describe classes; of one that is not there, say what failed when the cells were executed."""
-    error = process.namespace.get(FAILED)
+    error = first_error(process.namespace)
     if isinstance(error, Exception) and any(name not in process.namespace for name in names):
         return {"failed": why_not_loaded(error)}
     return {"classes": process.describe(names)}

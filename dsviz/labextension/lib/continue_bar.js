@@ -13,6 +13,8 @@ const REASONS = {
   undefined: ["A cell above may not have run yet.", "Continue runs the cells that this one needs, and then this one."],
   edited: [EARLIER, "You have edited a cell that this check needs. Continue checks your current code."],
   editedUntrusted: [EARLIER, "You have edited a cell that this check needs. Run the cells above, and then this one."],
+  editedGrade: [EARLIER, "You have edited your code since this grade. Save and grade it again."],
+  editedSavedGrade: [EARLIER, "You have edited your code since this grade. Click Continue, and then grade it again."],
   folded: ["", ""],
   foldedPlayer: ["", ""],
 };
@@ -66,9 +68,9 @@ export class ContinueBar {
     return Boolean(this.#reason);
   }
 
-  // Continue would run other cells, which an untrusted notebook must not offer.
+  // Continue would run other cells, which an untrusted notebook must not offer. A live grade has its own button.
   get #hasButton() {
-    return this.#reason !== "editedUntrusted";
+    return !["editedUntrusted", "editedGrade"].includes(this.#reason);
   }
 
   // Advice about another cell is out of date as soon as anything runs.
@@ -118,6 +120,7 @@ export class ContinueBar {
   #draw() {
     const [cell, problem] = [this.#cell, this.#problem];
     if (!this.#reason && !this.#progress && !problem) return this.#node.remove();
+    this.#node.toggleAttribute("data-earlier", REASONS[this.#reason]?.[0] === EARLIER);
     if (!this.#hasButton) this.#button.remove();
     else if (!this.#button.parentNode) this.#node.prepend(this.#button);
     this.#button.textContent = (!problem && FOLDED[this.#reason]) || "Continue";

@@ -12,6 +12,7 @@ import { Runner } from "./runner.js";
 import { SavedViews, isPlayer } from "./saved_views.js";
 import { framePlayersOnTab, showBox } from "./scrolling.js";
 import { ownCellsOf } from "./shipped.js";
+import { gradeOf, oldVerdicts } from "./verdicts.js";
 
 const BUTTON_ROOM = 90; // px below a cell's code
 
@@ -122,11 +123,12 @@ export class CourseView {
   }
 
   /** Why a cell has a bar, if it has. */
-  #reasonOf(cell, above, isTrusted) {
+  #reasonOf(cell, above, isTrusted, isOld) {
     if (cell.outputHidden) return this.folds.has(cell) ? (outputsOf(cell.model).some(isPlayer) ? "foldedPlayer" : "folded") : undefined;
-    const isStale = this.#checks.isStale(cell);
-    if (!isTrusted || !cell.model.trusted) return isStale ? "editedUntrusted" : undefined;
-    return isStale ? "edited" : this.#savedViews.reasonOf(cell.model, above, this.runs.hasRun(cell.model));
+    if (!isTrusted || !cell.model.trusted) return isOld ? "editedUntrusted" : undefined;
+    const saved = this.#savedViews.reasonOf(cell.model, above, this.runs.hasRun(cell.model));
+    if (isOld && gradeOf(cell.model)) return saved ? "editedSavedGrade" : "editedGrade";
+    return isOld ? "edited" : saved;
   }
 
   #drawPrompt({ model, node }) {
@@ -142,10 +144,12 @@ export class CourseView {
     this.folds.update();
     this.runner.markWaiting();
     const [cells, isTrusted] = [this.#codeCells, this.#areOutputsTrusted];
+    const old = oldVerdicts(this.panel.model);
     this.#checks.update(isTrusted);
+    if (cells.length) this.runner.watch(cells[0]);
     cells.forEach((cell, index) => {
       this.#drawPrompt(cell);
-      const reason = this.#reasonOf(cell, cells.slice(0, index), isTrusted);
+      const reason = this.#reasonOf(cell, cells.slice(0, index), isTrusted, old.includes(cell.model));
       if (reason || this.#bars.has(cell)) this.barOf(cell).show(reason, this.#checks.draftOf(cell));
     });
   }

@@ -57,7 +57,7 @@ const intercepted = new WeakSet();
 /**
  * Call `handle(cell, execute)` in place of each execution of a code cell. By then, a command has moved
  * the selection, so a run can wait without a delay that the learner would feel. `execute` takes the
- * cell, which may be another widget by then.
+ * cell, which may be another widget by then, and more metadata for the request.
  */
 export function interceptExecution(anyCodeCell, handle) {
   let owner = anyCodeCell.constructor;
@@ -65,7 +65,7 @@ export function interceptExecution(anyCodeCell, handle) {
   if (intercepted.has(owner)) return;
   intercepted.add(owner);
   const { execute } = owner;
-  owner.execute = (cell, ...more) => handle(cell, (current) => execute(current, ...more));
+  owner.execute = (cell, session, metadata) => handle(cell, (current, more) => execute(current, session, { ...metadata, ...more }));
 }
 
 /** Run a command that runs cells, but skip its scroll to the selected cell, which is a "smart" one. */

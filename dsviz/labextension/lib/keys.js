@@ -49,6 +49,8 @@ export function handleKeys(viewOf) {
   }, true);
 }
 
+const hasPracticeAnswer = (scope) => [...scope.querySelectorAll(".dk-questions form input:enabled")].some(({ type, value, checked }) => (type === "text" ? value : checked));
+
 function onKey(event, scope, { panel, reader }, cell) {
   const { key, shiftKey, target } = event;
   if (target !== document.body) target.dataset.lmSuppressShortcuts = "true";
@@ -69,6 +71,8 @@ function onKey(event, scope, { panel, reader }, cell) {
     event.preventDefault();
     if (scope.matches("button")) scope.click();
     else if (scope.matches(".ds-saved")) scope.querySelector("button").click();
+    else if (target.matches("button.dk-answer[data-state='open']")) target.click();
+    else if (hasPracticeAnswer(scope)) scope.querySelector("form").requestSubmit();
     else if (saveAnswer(scope) || reader.showSkippedResult(cell) || reader.showNextStop(cell)) return;
     else if (document.fullscreenElement) document.exitFullscreen().then(() => reader.goOn(cell));
     else reader.goOn(cell);

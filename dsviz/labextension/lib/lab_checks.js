@@ -1,8 +1,7 @@
-// Finds a lab's checks whose result is for earlier code, and those that would test a draft.
+// Finds a lab's checks that would test a draft.
 
 import { cellById, codeCells, isCheck, isLab, sourceOf } from "./cells.js";
 import { askPlanner } from "./planner.js";
-import { editsIn } from "./verdicts.js";
 
 const DEFINITION = /^(?:class (\w+)|([A-Z]\w*) *=)/gm;
 
@@ -14,57 +13,34 @@ function definesSomethingTwice(cells) {
 export class LabChecks {
   #view;
   #onChange;
-  #replies = { needs_of_checks: {}, drafts_of_checks: {} }; // each by the check's id
-  #questions = {};
-  #edits = new Map(); // by the check's id: the cells that were edited after its verdict
-  #isTrusted = false;
+  #drafts = {}; // by the check's id
+  #question;
 
   constructor(view, onChange) {
     this.#view = view;
     this.#onChange = onChange;
   }
 
-  isStale({ model }) {
-    const needed = this.#replies.needs_of_checks[model.id] ?? [];
-    const cells = codeCells(this.#view.panel.model);
-    // A new kernel has not seen the code that was checked, and a half-typed answer may define nothing.
-    // In an untrusted notebook, Python is not asked at all.
-    const isUnsure = !this.#isTrusted || !this.#view.runs.hasRun(model);
-    const isOwnStep = (cell) => isUnsure && cell.getMetadata("nbgrader")?.solution && cells.slice(cells.indexOf(cell)).find(isCheck) === model;
-    return Boolean(this.#edits.get(model.id)?.some((cell) => needed.includes(cell.id) || isOwnStep(cell)));
-  }
-
   /** The cell that a check would test in place of a step's own, with its name, if there is one. */
   draftOf({ model }) {
-    const [id, name] = this.#replies.drafts_of_checks[model.id] ?? [];
+    const [id, name] = this.#drafts[model.id] ?? [];
     const cell = id && cellById(this.#view.panel, id);
     return cell && { cell, name };
   }
 
   /** Only Python knows what a check needs. It is asked again after a run, but not at each key. */
-  update(isTrusted) {
+  async update(isTrusted) {
     const { panel: { content, model, sessionContext }, runs } = this.#view;
     if (!isLab(model)) return;
-    this.#isTrusted = isTrusted;
     const cells = codeCells(model);
-    const checks = cells.filter(isCheck);
-    const editsSince = editsIn(model);
-    this.#edits = new Map(checks.map((check) => [check.id, editsSince(check)]));
-    const mayAsk = isTrusted && sessionContext.session?.kernel;
-    const circumstances = [runs.version, content.activeCellIndex, content.mode, cells.length];
-    this.#ask("needs_of_checks", mayAsk ? checks.filter(({ id }) => this.#edits.get(id).length) : [], circumstances);
-    this.#ask("drafts_of_checks", mayAsk && definesSomethingTwice(cells) ? checks : [], circumstances);
-  }
-
-  async #ask(name, checks, circumstances) {
-    const ids = checks.map(({ id }) => id);
-    const question = JSON.stringify(ids.length && [ids, circumstances]);
-    if (question === this.#questions[name]) return;
-    this.#questions[name] = question;
-    const reply = ids.length ? await askPlanner(this.#view, name, ids).catch(() => {}) : {};
-    if (question !== this.#questions[name]) return;
-    if (!reply) return; // the next run leads to a new question
-    this.#replies[name] = reply;
+    const mayAsk = isTrusted && sessionContext.session?.kernel && definesSomethingTwice(cells);
+    const ids = mayAsk ? cells.filter(isCheck).map(({ id }) => id) : [];
+    const question = JSON.stringify(ids.length && [ids, runs.version, content.activeCellIndex, content.mode, cells.length]);
+    if (question === this.#question) return;
+    this.#question = question;
+    const reply = ids.length ? await askPlanner(this.#view, "drafts_of_checks", ids).catch(() => {}) : {};
+    if (question !== this.#question || !reply) return; // the next run leads to a new question
+    this.#drafts = reply;
     this.#onChange();
   }
 }

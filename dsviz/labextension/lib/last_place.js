@@ -5,10 +5,19 @@ import { WIDGET_VIEW } from "./internals.js";
 import { holdAtTop } from "./scrolling.js";
 
 const NEAR_THE_TOP = 8; // cells
+const REACHED = "dsviz_reached"; // the id of the furthest cell that has run
+
+const indexOf = (model, id) => [...model.cells].findIndex((cell) => cell.id === id);
+
+/** Outputs cannot tell which plain cells have run, because the course comes with them. */
+export function notePlace(model, cell) {
+  if (indexOf(model, cell.id) > indexOf(model, model.getMetadata(REACHED))) model.setMetadata(REACHED, cell.id);
+}
 
 export async function offerLastPlace(notebook) {
   // The course ships no live widget, so the learner has run any cell that has one.
-  const index = notebook.widgets.findLastIndex(({ model }) => outputsOf(model).some(({ data }) => data[WIDGET_VIEW]));
+  const shown = notebook.widgets.findLastIndex(({ model }) => outputsOf(model).some(({ data }) => data[WIDGET_VIEW]));
+  const index = Math.max(shown, indexOf(notebook.model, notebook.model.getMetadata(REACHED)));
   const [first, last] = [notebook.widgets[0], notebook.widgets[index]];
   if (index < NEAR_THE_TOP) return;
   const onclick = () => {

@@ -3,12 +3,20 @@
 import { codeCells } from "./cells.js";
 import { ownCellsOf } from "./shipped.js";
 
-/** The notebook without its pictures and widget state, which can be megabytes. */
+const brief = ({ output_type, ename, metadata, data }) => ({ output_type, ename, metadata, data: { "text/plain": String(data?.["text/plain"] ?? "").slice(0, 80) } });
+
+/** A cell without its pictures and widget state, which can be megabytes. */
+function dataOf(cell) {
+  const data = cell.toJSON();
+  return { ...data, id: cell.id, outputs: data.outputs.map(brief) };
+}
+
+export const pageOf = (model, isWanted) => codeCells(model).filter(isWanted).map(dataOf);
+
 function outline(model, runs) {
-  const brief = ({ output_type, ename, metadata, data }) => ({ output_type, ename, metadata, data: { "text/plain": String(data?.["text/plain"] ?? "").slice(0, 80) } });
   const isOwn = ownCellsOf(model);
-  const cells = codeCells(model).map((cell) => ({ ...cell.toJSON(), id: cell.id, last_source: runs.lastSource(cell), is_own: isOwn(cell) }));
-  return { metadata: { dsviz: model.getMetadata("dsviz") }, cells: cells.map((cell) => ({ ...cell, outputs: cell.outputs.map(brief) })) };
+  const cells = codeCells(model).map((cell) => ({ ...dataOf(cell), last_source: runs.lastSource(cell), is_own: isOwn(cell) }));
+  return { metadata: { dsviz: model.getMetadata("dsviz") }, cells };
 }
 
 /**

@@ -5,13 +5,14 @@ import { CourseView } from "./course_view.js";
 import { interceptCommands } from "./internals.js";
 import { ENDED, KernelRuns } from "./kernel_runs.js";
 import { handleKeys, isShiftEnter } from "./keys.js";
+import { notePlace } from "./last_place.js";
 import { followLink } from "./links.js";
 import { config, panelOf } from "./page.js";
 import { DISCONNECTED, INTERRUPTED, RESTARTED, STILL_OPENING } from "./problems.js";
 import { RunQueue } from "./run_queue.js";
 import { SavedState } from "./saved_state.js";
 import { nameBrowserTab, nameTabs } from "./tabs.js";
-import { watchVerdicts } from "./verdicts.js";
+import { noteOfPage } from "./verdicts.js";
 
 const ADVANCES = { "notebook:run-cell": false, "notebook:run-cell-and-select-next": true };
 const RUN_AND_INSERT = "notebook:run-cell-and-insert-below";
@@ -77,7 +78,7 @@ function queueOf({ model, sessionContext }) {
 function watchDocument(app, context) {
   const [state, runs] = [new SavedState(context, app), new KernelRuns(context)];
   runs.addEventListener("finished", ({ detail: cell }) => isLab(context.model) && isCheck(cell) && state.saveSoon());
-  watchVerdicts(context, runs);
+  runs.addEventListener("started", ({ detail: cell }) => isOurs(context.model) && notePlace(context.model, cell));
   return { state, runs, queue: queueOf(context) };
 }
 
@@ -110,7 +111,8 @@ function watchNotebooks(app) {
   });
   addEventListener("dsviz:save", ({ target, detail }) => {
     const context = panelOf(shell, target)?.context;
-    detail.saved = documents.get(context)?.state.saveForGrade().then(() => ({ root: config().serverRoot ?? "", path: context.localPath }));
+    const checked = context && noteOfPage(context.model);
+    detail.saved = documents.get(context)?.state.saveForGrade().then(() => ({ root: config().serverRoot ?? "", path: context.localPath, checked }));
   });
 }
 

@@ -1,9 +1,11 @@
 // Passes a notebook's runs through its queue, and shows on their cells what becomes of them.
 
-import { cellById, hasFailed, hasSeveralSelected, isSharedId, sourceOf } from "./cells.js";
+import { cellById, hasFailed, hasSeveralSelected, isLab, isSharedId, sourceOf } from "./cells.js";
 import { interceptExecution, withoutScrollingAway } from "./internals.js";
+import { pageOf } from "./planner.js";
 import { Plans } from "./plans.js";
 import { showBox } from "./scrolling.js";
+import { noteVerdict } from "./verdicts.js";
 
 const runners = new WeakMap(); // by notebook
 const notes = new WeakMap(); // by cell: how its next execution has come about
@@ -12,7 +14,8 @@ const IN_TURN = "in turn"; // by the queue
 
 const recordsOf = (cell) => cell.model.outputs.toJSON().filter(({ metadata }) => metadata?.dsviz);
 
-function onExecute(cell, execute) {
+function onExecute(cell, send) {
+  const execute = (current) => send(current, runners.get(current.parent)?.describe(current));
   const note = notes.get(cell);
   notes.delete(cell);
   const runner = note !== IN_TURN && runners.get(cell.parent);
@@ -31,15 +34,32 @@ async function withNote(cell, note, run) {
 
 export class Runner {
   #view;
+  #state;
   #queue;
   #plans;
   #adding = new Set(); // the runs that add cells, or probably will
 
   constructor(view, state, queue) {
     this.#view = view;
+    this.#state = state;
     this.#queue = queue;
     this.#plans = new Plans(view, state, queue);
     runners.set(view.panel.content, this);
+  }
+
+  /** See every execution from now on, also those of Run All. */
+  watch(anyCodeCell) {
+    interceptExecution(anyCodeCell, onExecute);
+  }
+
+  /** Note the code that a cell's verdict will be for, and return what its request has to carry. */
+  describe(cell) {
+    const { panel: { model, sessionContext }, runs } = this.#view;
+    noteVerdict(model, cell.model, runs);
+    if (!isLab(model)) return {};
+    // A check runs these cells. Of an untrusted file, only those that the learner has chosen to run.
+    const mayRun = (one) => this.#state.isFileTrusted || one === cell.model || runs.hasRun(one) || one.executionState === "running";
+    return { dsviz_page: { session: sessionContext.session?.kernel?.clientId, cells: pageOf(model, mayRun) } };
   }
 
   get mayAdd() {

@@ -2,13 +2,13 @@
 
 import { codeCells, isOurs, sourceOf } from "./cells.js";
 import { ConflictError, serializeSaves } from "./internals.js";
+import { BOOKMARK } from "./verdicts.js";
 
 const WIDGET_STATE = "application/vnd.jupyter.widget-state+json";
 const REFERENCE = /"(?:model_id":"|IPY_MODEL_|anywidget:)([\w-]+)"/g;
 const SHOWS_PROGRESS = /^dsviz\.(widgets\.kit\.(?!settings|phases)|practice\.|oncall\._pager)/;
 const GRADES = /^\s*[%!].*\bdsviz grade\b/m;
 const TRACKED = "_dsviz_tracked"; // marks a state whose every change was saved
-const BOOKMARK = "dsviz_bookmark";
 const SAVE_DELAY_MS = 1000;
 const TYPING_PAUSE_MS = 3000;
 const SHARED_SAVE_TRIES = 6;

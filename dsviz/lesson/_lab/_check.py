@@ -9,27 +9,27 @@ from dataclasses import replace
 from functools import partial, wraps
 from typing import Any
 
-from dsviz.answers import keep
+from dsviz.answers import keep, kept
 from dsviz.check.shared_state import SharedState
 from dsviz.check.verdict import Verdict
 from dsviz.content._steps import Step, is_problem, progress_key
 from dsviz.errors import DsvizError
 from dsviz.grading import practice
+from dsviz.grading._checking.scoring import step_credit
 from dsviz.grading._feedback.names import with_subject_named
-from dsviz.grading._feedback.reporter import Reporter, _step_of
+from dsviz.grading._feedback.reporter import Diagnose, Reporter, _step_of
+from dsviz.grading._in_kernel.checked_code import CheckedCode
 from dsviz.grading._in_kernel.dry_run import _holds_in_the_grader
-from dsviz.grading._in_kernel.given_code import update_given_code
 from dsviz.grading._in_kernel.program import without_markers
-from dsviz.grading._in_kernel.step_classes import Cells, defining_cells, relink, with_lab_names
+from dsviz.grading._in_kernel.step_classes import Cells
 from dsviz.grading._lab_data import designs
 from dsviz.grading._lab_data.recording import guide_of, labels_of
-from dsviz.grading._notebook.check_records import output_metadata
 from dsviz.grading._questions.finder import Answer
 from dsviz.grading._questions.rules import titles
 from dsviz.grading.kit import packed
-from dsviz.grading.lab import Case, Failure, Lab, Mark, Property
-from dsviz.grading.submission import submitted
-from dsviz.lesson._lab import _frontend
+from dsviz.grading.lab import Case, Check, Failure, Lab, Mark, Property
+from dsviz.grading.run import Runs, run_check
+from dsviz.lesson import _frontend
 from dsviz.lesson._lab._questions import quiz
 from dsviz.lesson._lab._wording import (
     not_ready,
@@ -52,8 +52,8 @@ NO_CAUSE = (
 _helps: dict[tuple[str, str], Help] = {}  # hints stay open when a check is run again
 
 
-class _RecordedResult(CheckResult):
-    """A result with metadata, which the frontend saves with the output."""
+class RecordedResult(CheckResult):
+    """A verdict with metadata, which the frontend saves with the output."""
 
     _metadata: dict[str, Any]
 
@@ -77,21 +77,9 @@ def stepwise_lab_of(slug: str | None, work: tuple[Any, ...], cells: Cells | None
     return lab if lab._guide is not None else None
 
 
-def node_classes(
-    lab: Lab, work: tuple[Any, ...], cells: Cells | None = None
-) -> dict[str, type[Node]]:
-    """Return the learner's classes by name, each with the latest version of the earlier steps."""
-    work = with_lab_names(lab, work)
-    classes = {c.__name__: c for c in work if isinstance(c, type) and issubclass(c, Node)}
-    relink(lab, classes.values())
-    update_given_code(lab, classes.values(), cells)
-    return classes
-
-
-def code_in(lab: Lab, cells: Cells | None, classes: dict[str, type[Node]]) -> dict[str, str]:
-    """Return the learner's cells as the grader would run them."""
-    found = cells or defining_cells(lab, classes.values())
-    return submitted({"cells": [dict(cell) for cell in found]}, lab).code()
+def checked_code(lab: Lab, work: tuple[Any, ...], cells: Cells | None) -> CheckedCode:
+    """Return the code that the arguments of a check stand for."""
+    return CheckedCode(lab, work, cells, _frontend.on_compile)
 
 
 def player_of(
@@ -141,55 +129,82 @@ def counterexample_player(lab: Lab, mark: Mark) -> Player | None:
 
 def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cells | None) -> Any:
     """Display the result of a step's check, or of the graded ones, and return the player."""
-    classes, work = node_classes(lab, work, cells), with_lab_names(lab, work)
-    record = _record(lab, work, classes, cells) if cells else {}
-    if cells:  # from here on, the cells are read as the grader will read them
-        cells = [*cells, {"cell_type": "code", "outputs": [{"metadata": record}]}]
+    checked = checked_code(lab, work, cells)
     failures: list[Failure] = []
     current, marks, player = None, list[Mark](), None
     try:
         current = guide_of(lab).step(step) if step is not None else None
-        outcome = not_ready(lab, current, classes, cells or ())
+        outcome = not_ready(lab, current, checked)
         if outcome is None:
-            # Finding the cause takes seconds, so it waits until the learner asks.
-            known = cells or defining_cells(lab, classes.values())
-            shared = SharedState(classes.values())
-            marks = practice._marks(
-                lab, work, step, known, failures.append, _frontend.show_progress
-            )
-            warning = shared.warning()
-            is_in_doubt = warning and all(mark.holds for mark in marks)
-            if is_in_doubt and not _holds_in_the_grader(known, lab, practice._chosen(lab, step)):
-                outcome = unfinished(current)
-            else:
-                outcome = _outcome(lab, work, current, marks, cells)
-            if warning:
-                outcome = outcome._replace(sentences=(warning, *outcome.sentences))
-            player = _player(lab, step, classes, marks)
+            outcome, marks = _checked(lab, current, checked, bool(cells), failures.append)
+            player = _player(lab, step, checked.classes, marks)
+        elif step is None and cells:
+            outcome = _with_credit(lab, checked, outcome)
     except DsvizError as error:
         outcome = unfinished(current, f"{error}.")
-    if current and current in guide_of(lab).steps and outcome.status == "passed":
-        keep(progress_key(lab.slug, current), True)
-    code = code_in(lab, cells, classes)
+    used = {base.__name__ for cls in checked.classes.values() for base in cls.__mro__}
+    others = checked.submission._replacements if cells else ()
+    outcome = with_replacements(outcome, [o for o in others if o.name in used and not o.modifies])
+    code, passed = checked.code, outcome.status == "passed"
     cause = diagnosis(lab, code, failures[0]) if failures and outcome.status == "failed" else None
-    if cells and classes:
-        others = submitted({"cells": [dict(cell) for cell in cells]}, lab)._replacements
-        used = {base.__name__ for cls in classes.values() for base in cls.__mro__}
-        outcome = with_replacements(
-            outcome, [one for one in others if one.name in used and not one.modifies]
-        )
-    result = _RecordedResult(outcome, _help(lab, current, code) if current else None, cause)
+    result = RecordedResult(outcome, _help(lab, current, code) if current else None, cause)
     # Code that only misses a cost, such as speed, passes the lab too.
     costs_only = step is None and marks and all(m.holds or _is_cost(m) for m in marks)
-    accepted = outcome.status == "passed" or (outcome.status == "failed" and costs_only)
-    result._metadata = record if accepted else {}
-    if outcome.status != "passed" and os.environ.get("NBGRADER_VALIDATING"):
+    accepted = passed or bool(outcome.status == "failed" and costs_only)
+    judged = checked.judged() | {"passed": accepted, "of": _progress(lab, current, checked, passed)}
+    result._metadata = (checked.record if accepted else {}) | {_frontend.JUDGED: judged}
+    if not passed and os.environ.get("NBGRADER_VALIDATING"):
         raise practice.NotPassedError(repr(result))
     _frontend.display(result)
-    asks = step is None and not is_problem(lab.slug)
-    if asks and outcome.status == "passed" and player is not None:
+    if step is None and not is_problem(lab.slug) and passed and player is not None:
         _frontend.display(quiz(lab, code, partial(_play, player)))
     return player
+
+
+def _checked(
+    lab: Lab, step: Step | None, checked: CheckedCode, rehearses: bool, on_failure: Diagnose
+) -> tuple[Outcome, list[Mark]]:
+    """Run the checks. Finding the cause of a failure takes seconds, so that is only noted."""
+    work, id = checked.arguments(), step.id if step else None
+    shared = SharedState(checked.classes.values())
+    marks = practice._marks(lab, work, id, checked.cells, on_failure, _frontend.show_progress)
+    warning = shared.warning()
+    is_in_doubt = warning and all(mark.holds for mark in marks)
+    if is_in_doubt and not _holds_in_the_grader(checked.cells, lab, practice._chosen(lab, id)):
+        outcome = unfinished(step)
+    else:
+        outcome = _outcome(lab, work, step, marks, checked.cells if rehearses else None)
+    sentences = (warning, *outcome.sentences) if warning else outcome.sentences
+    return outcome._replace(sentences=sentences), marks
+
+
+def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome) -> Outcome:
+    """Add the points that a grade would give for the steps that are finished."""
+    runs, author = Runs(), Reporter({})
+
+    def run(check: Check) -> Mark:
+        classes = checked.defined(check.needs)
+        if len(classes) < len(check.needs):
+            return check.failed("")
+        try:
+            return run_check(lab, check, classes, False, runs=runs, author=author, explain=False)
+        except DsvizError:
+            return check.failed("")
+
+    points, note = step_credit(lab, run)
+    return outcome._replace(sentences=(*outcome.sentences, f"{note}.")) if points else outcome
+
+
+def _progress(lab: Lab, step: Step | None, checked: CheckedCode, passed: bool) -> str:
+    """Save whether a step passes, and return the name of what the verdict decides, or ""."""
+    if step is None:
+        return f"{lab.slug}/lab/all" if set(guide_of(lab).finished) & {*checked.names} else ""
+    if step not in guide_of(lab).steps:
+        return ""
+    key = progress_key(lab.slug, step)
+    if passed or kept(key).get(key):
+        keep(key, passed)
+    return key
 
 
 def _play(player: Player, answer: Answer) -> None:
@@ -198,13 +213,6 @@ def _play(player: Player, answer: Answer) -> None:
     scenario = replace(answer.case.scenario, checks=tuple(violated[:1]))
     title = f"Your code with the change: rule {answer.rule} is broken"
     player._start_over(scenario, answer.case.seed, title, answer.verdict.at)
-
-
-def _record(
-    lab: Lab, work: tuple[Any, ...], classes: dict[str, type[Node]], cells: Cells
-) -> dict[str, Any]:
-    asked = (one.variable for item in work if isinstance(item, dict) for one in lab.asked(item))
-    return output_metadata(cells, classes.values(), [*classes, *asked])
 
 
 def _is_cost(mark: Mark) -> bool:

@@ -10,6 +10,7 @@ from typing import Any
 from dsviz.check.verdict import Verdict
 from dsviz.errors import DsvizError, listed
 from dsviz.grading import practice
+from dsviz.grading._in_kernel.checked_code import CheckedCode
 from dsviz.grading._in_kernel.program import program
 from dsviz.grading._in_kernel.step_classes import Cells
 from dsviz.grading._lab_data import deployment
@@ -17,8 +18,9 @@ from dsviz.grading._lab_data.recording import costs, guide_of, labels_of, record
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.lab import Case, Property, lab_named
 from dsviz.grading.run import bounded, judged
-from dsviz.lesson._lab import _frontend, _real_runs
-from dsviz.lesson._lab._check import code_in, node_classes, player_of
+from dsviz.lesson import _frontend
+from dsviz.lesson._lab import _real_runs
+from dsviz.lesson._lab._check import checked_code, player_of
 from dsviz.lesson._lab._search import show_search
 from dsviz.lesson._lab._wording import not_ready
 from dsviz.sim.node import Node
@@ -56,9 +58,11 @@ class LabPictures:
         check = practice._chosen(self._lab, step)[0]
         if len(classes) != len(check.needs):
             raise DsvizError(f"pass the earlier steps' classes in place of {listed(check.needs)}")
-        named = dict(zip(check.needs, classes, strict=True))
-        if waiting := self._waiting(classes):
+        checked = checked_code(self._lab, classes, self._cells())
+        if waiting := self._waiting(checked):
             return waiting
+        current = (checked.current(cls) for cls in classes)
+        named = dict(zip(check.needs, current, strict=True))
         case = next(self._lab.cases(check, named, hidden=False))
         trace, verdict = judged(check, case)
         if verdict.check == "comes to rest":
@@ -72,23 +76,23 @@ class LabPictures:
         """Search for a run in which the finished classes break a rule, and return its player."""
         if type(seed) is not int:
             raise DsvizError(f"seed={seed!r} must be a whole number, as in seed=2")
-        named = self._finished(classes)
-        if waiting := self._waiting(classes):
-            return waiting
+        checked = self._finished(classes)
         lab = thorough_lab(self._lab) if thorough else self._lab
-        return show_search(lab, named, seed, self._cells())
+        return self._waiting(checked) or show_search(lab, checked, seed)
 
     def finish(self, *classes: type[Node]) -> Any:
         """Return the learner's complete program, and its costs beside the reference's."""
-        named = self._finished(classes)
-        if waiting := self._waiting(classes):
+        checked = self._finished(classes)
+        if waiting := self._waiting(checked):
             return waiting
-        yours, theirs = costs(self._lab, self._guide.benchmark.scenario(named)), self._reference()
+        yours, theirs = (
+            costs(self._lab, self._guide.benchmark.scenario(checked.classes)),
+            self._reference(),
+        )
         rows = [(label, yours[label], theirs[label]) for label in theirs]
-        code = code_in(self._lab, self._cells(), named)
         header = "\n\n".join(filter(None, ("from dsviz import Node", self._lab.given)))
         name = "my_" + self._lab.slug.partition("-")[2].replace("-", "_")
-        return Finish(rows, program(self._guide, code), header, name)
+        return Finish(rows, program(self._guide, checked.code), header, name)
 
     def submit(self) -> Any:
         """Return the button that saves and grades this notebook, and the one that leads on."""
@@ -105,10 +109,10 @@ class LabPictures:
 
     def playground(self, *classes: type[Node]) -> Any:
         """Return a playground that runs the learner's code in the situations of the checks."""
-        named = self._finished(classes)
-        if waiting := self._waiting(classes):
+        checked = self._finished(classes)
+        if waiting := self._waiting(checked):
             return waiting
-        runs = deployment.situations(self._lab, named)
+        runs = deployment.situations(self._lab, checked.classes)
         seed = 0  # the one that a playground starts with
 
         def build(situation: str) -> Scenario:
@@ -133,10 +137,10 @@ class LabPictures:
         """Run one of the playground's situations as real processes, and return its player."""
         if not _real_runs.has_processes():
             return _real_runs.show_recording(self._lab)
-        named = self._finished(classes)
-        if waiting := self._waiting(classes):
+        checked = self._finished(classes)
+        if waiting := self._waiting(checked):
             return waiting
-        case = deployment.situation(self._lab, named, situation)
+        case = deployment.situation(self._lab, checked.classes, situation)
         if not bounded(case.scenario, case.seed)[1]:
             return _notice(ENDLESS)
         return _real_runs.show_run(case, time_scale)
@@ -169,11 +173,11 @@ class LabPictures:
     def _servers(self, classes: tuple[type[Node], ...]) -> dict[str, Node] | None:
         if not self._guide.benchmark.key_value:
             raise DsvizError("this lab does not build a key-value store; use run_as_processes")
-        named = self._finished(classes)
-        if waiting := self._waiting(classes):
+        checked = self._finished(classes)
+        if waiting := self._waiting(checked):
             _frontend.display(waiting)
             return None
-        return deployment.servers(self._lab, named)
+        return deployment.servers(self._lab, checked.classes)
 
     def _costs_in(self, case: Case) -> dict[str, str]:
         return costs(self._lab, case.scenario, case.seed)
@@ -181,14 +185,14 @@ class LabPictures:
     def _reference(self) -> dict[str, str]:
         return recorded(self._lab)[1]
 
-    def _finished(self, classes: tuple[type[Node], ...]) -> dict[str, type[Node]]:
-        named = node_classes(self._lab, classes, self._cells())
-        if not set(self._guide.finished) <= set(named):
+    def _finished(self, classes: tuple[type[Node], ...]) -> CheckedCode:
+        checked = checked_code(self._lab, classes, self._cells())
+        if not set(self._guide.finished) <= set(checked.names):
             raise DsvizError(f"pass the finished classes: {listed(self._guide.finished)}")
-        return named
+        return checked
 
-    def _waiting(self, classes: tuple[type[Node], ...]) -> CheckResult | None:
-        outcome = not_ready(self._lab, None, node_classes(self._lab, classes), self._cells() or ())
+    def _waiting(self, checked: CheckedCode) -> CheckResult | None:
+        outcome = not_ready(self._lab, None, checked)
         return _notice(*outcome.sentences) if outcome else None
 
 

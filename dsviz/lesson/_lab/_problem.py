@@ -34,11 +34,11 @@ class ProblemStages(LabPictures):
 
     def costs(self, *classes: type[Node], twist: bool = False) -> Any:
         """Return a chart of a design's costs, beside the references' and the budgets."""
-        named, workload = self._finished(classes), self._guide.workloads[bool(twist)]
-        if waiting := self._waiting(classes) or self._incorrect(workload, named):
+        checked, workload = self._finished(classes), self._guide.workloads[bool(twist)]
+        if waiting := self._waiting(checked) or self._incorrect(workload, checked.classes):
             return waiting
         recorded = json.loads(recording.place(self._lab).read_text("utf-8"))[workload.name]
-        compared = {"Yours": designs.costs(workload, named)}
+        compared = {"Yours": designs.costs(workload, checked.classes)}
         compared |= {f"Reference {name.upper()}": one for name, one in recorded.items()}
         budgets = {metric.label: limit for metric, limit in workload.budgets.items()}
         return Costs(workload.name, compared, budgets)
@@ -51,10 +51,10 @@ class ProblemStages(LabPictures):
         """Return the on-call console for one of the playground's situations."""
         from dsviz.oncall._console import console
 
-        named = self._finished(classes)
-        if waiting := self._waiting(classes):
+        checked = self._finished(classes)
+        if waiting := self._waiting(checked):
             return waiting
-        case = deployment.situation(self._lab, named, situation)
+        case = deployment.situation(self._lab, checked.classes, situation)
         trace, rests = bounded(case.scenario, case.seed)
         return console(trace, case.seed, None, (0.0, None), "") if rests else _notice(ENDLESS)
 

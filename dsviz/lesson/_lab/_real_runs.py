@@ -15,7 +15,7 @@ from dsviz.grading._lab_data import deployment, locations
 from dsviz.grading._lab_data.recording import labels_of
 from dsviz.grading.lab import Case, Lab
 from dsviz.grading.run import bounded
-from dsviz.lesson._lab import _frontend
+from dsviz.lesson import _frontend
 from dsviz.sim.node import Node
 from dsviz.trace import Trace
 from dsviz.widgets.kit._check_result import CheckResult, Outcome

@@ -8,24 +8,23 @@ from typing import Any
 from dsviz.check.random_search.workers import awaited
 from dsviz.errors import DsvizError
 from dsviz.grading._feedback.reporter import Reporter, step_of_run
-from dsviz.grading._in_kernel.step_classes import Cells
+from dsviz.grading._in_kernel.checked_code import CheckedCode
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import SAMPLE, last_hidden, step_runs
 from dsviz.grading._search.runs import Search, sample
 from dsviz.grading.lab import Check, Classes, Failure, Lab
 from dsviz.grading.run import Runs, run_check
 from dsviz.grading.sandbox._sleep import refusing_sleep
-from dsviz.lesson._lab import _frontend
-from dsviz.lesson._lab._check import code_in, counterexample_player, diagnosis
+from dsviz.lesson import _frontend
+from dsviz.lesson._lab._check import RecordedResult, counterexample_player, diagnosis
 from dsviz.lesson._lab._wording import search_outcome
-from dsviz.widgets.kit._check_result import CheckResult
 
 UPDATES = 100  # of a page's progress bar
 
 
-def show_search(lab: Lab, classes: Classes, seed: int, cells: Cells | None) -> Any:
+def show_search(lab: Lab, checked: CheckedCode, seed: int) -> Any:
     """Display the result of the search, and return a player of the failing run, if there is one."""
-    check = last_hidden(lab)
+    check, classes = last_hidden(lab), checked.classes
     if check is None or not lab._searches:
         raise DsvizError(f"lab {lab.slug} has no search")
     explorers = [(one, Explorer(one, lambda: classes, seed)) for one in lab._searches]
@@ -34,14 +33,20 @@ def show_search(lab: Lab, classes: Classes, seed: int, cells: Cells | None) -> A
     replay = replay or _failed_step(lab, check, classes)
     if replay is None:
         cut_short = sum(explorer.cut_short for _, explorer in explorers)
-        _frontend.display(CheckResult(search_outcome(lab, made, seed, None, cut_short)))
+        _show(lab, checked, RecordedResult(search_outcome(lab, made, seed, None, cut_short)))
         return None
-    code, failures = code_in(lab, cells, dict(classes)), list[Failure]()
+    code, failures = checked.code, list[Failure]()
     mark = run_check(lab, replay, classes, hidden=False, author=Reporter(code, failures.append))
     find_cause = diagnosis(lab, code, failures[0]) if failures else None
     outcome = search_outcome(lab, made, seed, mark, step=step_of_run(lab, replay))
-    _frontend.display(CheckResult(outcome, cause=find_cause))
+    _show(lab, checked, RecordedResult(outcome, cause=find_cause))
     return counterexample_player(lab, mark)
+
+
+def _show(lab: Lab, checked: CheckedCode, result: RecordedResult) -> None:
+    about = {"passed": result.outcome.status == "passed", "of": f"{lab.slug}/lab/search"}
+    result._metadata = {_frontend.JUDGED: checked.judged() | about}
+    _frontend.display(result)
 
 
 def _failed_step(lab: Lab, check: Check, classes: Classes) -> Check | None:

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Mapping, Sequence
+import traceback
+from collections.abc import Sequence
 
 from dsviz.content._steps import Step, is_problem
-from dsviz.grading._in_kernel.step_classes import Cells, has_methods, unwritten, with_syntax_error
+from dsviz.grading._in_kernel.checked_code import CheckedCode
+from dsviz.grading._in_kernel.step_classes import has_methods, unwritten
 from dsviz.grading._lab_data.recording import guide_of
 from dsviz.grading._notebook.other_answers import OtherAnswer
 from dsviz.grading._questions.rules import _introduced_by, titles
 from dsviz.grading.lab import Lab, Mark, passing
+from dsviz.sim.slot import in_words
 from dsviz.widgets.kit._check_result import Outcome
 
 NOT_YET = "not yet: "
@@ -22,22 +25,16 @@ def unfinished(step: Step | None, *sentences: str) -> Outcome:
     return Outcome("unfinished", title, tuple(map(_capitalized, sentences)))
 
 
-def not_ready(
-    lab: Lab, step: Step | None, classes: Mapping[str, type], cells: Cells
-) -> Outcome | None:
-    """Return an outcome if the code has a placeholder or a syntax error left."""
-    guide = guide_of(lab)
+def not_ready(lab: Lab, step: Step | None, checked: CheckedCode) -> Outcome | None:
+    """Return an outcome if the code lacks a class, or has a placeholder left."""
+    guide, classes = guide_of(lab), checked.classes
 
     def where(cls: str) -> str:
         its = guide.step_of(cls)
         return f" in step {its.number}" if its and its != step and not is_problem(lab.slug) else ""
 
-    if broken := with_syntax_error(guide, classes.values(), cells):
-        return unfinished(
-            step,
-            f"The cell with `{broken}`{where(broken)} has a syntax error.",
-            "Fix the line that Python points to, and run that cell again before this one.",
-        )
+    if name := checked.missing:
+        return unfinished(step, *_why_undefined(f"`{name}`{where(name)}", checked.error_of(name)))
     if is_problem(lab.slug) and not any(map(has_methods, classes.values())) and classes:
         return unfinished(step, "Write your design in stage 4, and run that cell before this one.")
     if found := unwritten(guide, classes.values()):
@@ -47,6 +44,19 @@ def not_ready(
             "Replace that line with your code, and run that cell again before this one.",
         )
     return None
+
+
+def _why_undefined(what: str, error: Exception | None) -> tuple[str, str]:
+    again = "Fix that line, and run that cell again before this one."
+    if isinstance(error, SyntaxError):
+        return f"The cell with {what} has a syntax error in line {error.lineno}.", again
+    if error is None:
+        return (
+            f"No cell defines the class {what}.",
+            "The grader finds a class by its name, so write it under that one.",
+        )
+    line = traceback.extract_tb(error.__traceback__)[1].lineno
+    return f"The class {what} cannot be defined: line {line} raises {in_words(error)}.", again
 
 
 def step_outcome(lab: Lab, step: Step, marks: Sequence[Mark]) -> Outcome:

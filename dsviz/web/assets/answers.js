@@ -1,7 +1,7 @@
 // The reader's answers, in the browser's storage. Each open page has a Python with a copy of them.
 
 export const ANSWERS = "dsviz.answers";
-let copy = {};
+let seen = {}; // what this page's Python knows to be stored
 
 function entriesIn(text) {
   try {
@@ -28,18 +28,23 @@ export function answersText(all) {
 
 /** Return what Python starts with, as JSON. */
 export function loadAnswers() {
-  copy = storedAnswers();
-  return JSON.stringify(copy);
+  seen = storedAnswers();
+  return JSON.stringify(seen);
 }
 
-/** Store only what this page has changed: others have answers too. Return whether that worked. */
+/** Return, as JSON, what others have stored since Python was last told, if anything. A null is a removal. */
+export function newAnswers() {
+  const [before, now] = [seen, storedAnswers()];
+  const names = Object.keys({ ...before, ...now }).filter((name) => JSON.stringify(before[name]) !== JSON.stringify(now[name]));
+  seen = now;
+  return names.length ? JSON.stringify(Object.fromEntries(names.map((name) => [name, now[name] ?? null]))) : undefined;
+}
+
+/** Store what Python has changed, which is in the same form. Return whether that worked. */
 export function keepAnswers(text) {
-  const [now, all] = [JSON.parse(text), storedAnswers()];
-  for (const name of Object.keys({ ...copy, ...now })) {
-    if (JSON.stringify(copy[name]) !== JSON.stringify(now[name])) all[name] = now[name];
-  }
-  if (!store(all)) return false;
-  copy = now;
+  const changes = Object.fromEntries(Object.entries(JSON.parse(text)).map(([name, value]) => [name, value ?? undefined]));
+  if (!store({ ...storedAnswers(), ...changes })) return false;
+  seen = { ...seen, ...changes };
   dispatchEvent(new Event("answers-kept"));
   return true;
 }

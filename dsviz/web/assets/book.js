@@ -2,7 +2,7 @@
 
 import { element } from "./dom.js";
 import { showPath } from "./path.js";
-import { onProgress, passedSteps, progress } from "./progress.js";
+import { labProgress, onProgress, progress } from "./progress.js";
 import "./print.js";
 import "./search.js";
 import "./transfer.js";
@@ -21,20 +21,21 @@ function showLessons() {
 }
 
 function showLabs() {
-  const passed = passedSteps();
+  const labs = labProgress();
   for (const link of document.querySelectorAll(".bd-docs-nav a, .bd-article li > a")) {
-    const steps = passed.get(labOf(link)) ?? [];
+    const { steps = [], passes } = labs.get(labOf(link)) ?? {};
     const count = steps.filter(Boolean).length;
-    if (count) mark(link, count === steps.length ? "✓" : `${count}/${steps.length}`, `You have passed ${count} of ${steps.length} steps`);
+    if (passes) mark(link, "✓", "Your code passes this lab's final check");
+    else if (count) mark(link, `${count}/${steps.length}`, `You have passed ${count} of ${steps.length} steps`);
   }
   for (const link of document.querySelectorAll(".page-toc a")) {
     const step = link.hash.match(/^#step-(\d+)-/)?.[1];
-    if (passed.get(labOf(location))?.[step - 1]) mark(link, "✓", "Passed");
+    if (labs.get(labOf(location))?.steps[step - 1]) mark(link, "✓", "Passed");
   }
 }
 
 function showIncidents() {
-  const causes = passedSteps().get("on-call");
+  const causes = labProgress().get("on-call").steps;
   const count = causes.filter(Boolean).length;
   for (const link of count ? document.querySelectorAll(".bd-docs-nav a") : []) {
     if (/\/on-your-own\/on-call(\.html)?$/.test(link.pathname)) mark(link, count === causes.length ? "✓" : `${count}/${causes.length}`, `You have solved ${count} of ${causes.length} causes`);
@@ -51,6 +52,7 @@ function showProgress() {
 
 showProgress();
 onProgress(showProgress);
+addEventListener("drafts-kept", showProgress);
 
 // On a phone the contents are in a drawer, which would cover the section that was chosen.
 document.addEventListener("click", ({ target }) => target.closest(".toc-entry a")?.closest("dialog")?.close());

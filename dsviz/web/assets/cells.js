@@ -5,6 +5,7 @@ import { updateCovers } from "./covers.js";
 import { element } from "./dom.js";
 import { showProblem } from "./notice.js";
 import { ask, lesson, listen, nameOf, StoppedError, withBusyNotice } from "./python.js";
+import { markOldVerdicts, noteVerdict } from "./verdicts.js";
 import { mountNew, prepare } from "./widgets.js";
 
 const COLUMNS = /\S {2,}\S/; // printed columns must not be wrapped
@@ -15,6 +16,7 @@ export const originalOf = (cell) => cell.original ?? lesson.cells[cell.dataset.c
 export const sourceOf = (cell) => cell.editor?.text ?? originalOf(cell);
 export const pageCode = () => allCells().map(sourceOf).join("\n");
 
+const codeOf = (sourceThen) => allCells().map((cell) => ({ id: idOf(cell), source: sourceThen(cell) }));
 const numbered = (number) => document.querySelector(`[data-cell="${number}"]`);
 const linkTo = (cell) => element("a", "told", `Go to ${nameOf(cell)}`, { href: `#${cell.id}` });
 
@@ -31,8 +33,9 @@ async function show(cell, outputs) {
   place.classList.remove("outdated");
   cell.prepared = Promise.resolve();
   for (const output of outputs) {
-    const { kind, text, name, data, failed } = output;
+    const { kind, text, html, name, data, failed } = output;
     if (kind === "widget") await mountNew(output, (part) => place.append(part));
+    else if (kind === "html") place.insertAdjacentHTML("beforeend", html);
     else if (kind === "stored") place.append((!isChanged(cell) && pictures.shift()) || element("p", "told", "Charts cannot be redrawn in the browser. To see this one for your code, use JupyterLab."));
     else if (kind === "file") place.append(element("a", "file", `Download ${name}`, { download: name, href: URL.createObjectURL(new Blob([data])) }));
     else place.append(element("pre", COLUMNS.test(text) ? `${kind} columns` : kind, text, kind === "error" ? { role: "alert" } : {}));
@@ -47,11 +50,21 @@ function requestFor(cell) {
   return { cell: number(cell), cells: allCells().map((one) => ({ number: number(one), id: idOf(one), source: sourceOf(one) })) };
 }
 
+/** Mark the verdicts whose code has been edited. */
+export const reviewVerdicts = () => markOldVerdicts(allCells(), codeOf(sourceOf));
+
+/** An exercise is judged with the cells that it needs, as Python has last run them. */
+function judgedBy(exercise) {
+  const needed = lesson.needs[exercise.dataset.cell].map(numbered).filter(Boolean);
+  return { cells: [exercise, ...needed].map(idOf), names: [] };
+}
+
 /** Run a cell and show its output. Return whether it ran without an error. */
 export async function run(cell) {
   const button = cell.querySelector(".run") ?? document.createElement("button");
   if (button.disabled) return false;
   const [request, label] = [requestFor(cell), button.textContent];
+  const keepVerdict = noteVerdict(cell, codeOf((one) => (lesson.lab || one === cell ? sourceOf(one) : one.lastRun?.source ?? originalOf(one))));
   cell.toggleAttribute("data-changed", Boolean(lesson.lab) || sourceOf(cell) !== originalOf(cell));
   const bar = element("progress", "", "", { ariaLabel: "Progress of this cell", tabIndex: -1 });
   button.after(bar);
@@ -74,6 +87,8 @@ export async function run(cell) {
   }
   unfold(cell);
   await show(cell, outputs);
+  keepVerdict(cell.querySelector(".ds-exercise") ? judgedBy(cell) : outputs.find(({ judged }) => judged)?.judged);
+  reviewVerdicts();
   return outputs.every(({ kind }) => kind !== "error");
 }
 
@@ -106,6 +121,10 @@ export async function reveal(cell) {
   }
   announceOutcome(cell);
 }
+
+// The verdicts that come with a lesson are for its original code.
+for (const cell of allCells().filter((one) => one.querySelector(".ds-exercise"))) noteVerdict(cell, codeOf(originalOf))(judgedBy(cell));
+addEventListener("drafts-kept", reviewVerdicts);
 
 listen(({ errorLines }) => {
   if (!errorLines) return;

@@ -62,6 +62,11 @@ export class Drafts {
     return storedDrafts(this.prefix);
   }
 
+  /** Return the drafts of code as { id, source }. */
+  cells() {
+    return [...this.all()].filter(([, { type = "code" }]) => type === "code").map(([id, { source }]) => ({ id, source }));
+  }
+
   /** Save a draft, or remove it for null. Return whether that worked, and warn if it did not. */
   set(id, draft) {
     const key = this.prefix + id;

@@ -1,6 +1,6 @@
 // Gives cells their editors, and keeps those in step with the saved drafts.
 
-import { allCells, idOf, originalOf, pageCode, run } from "./cells.js";
+import { allCells, idOf, originalOf, pageCode, reviewVerdicts, run } from "./cells.js";
 import { button, element } from "./dom.js";
 import { checkStorage, Drafts } from "./drafts.js";
 import { nameOf } from "./python.js";
@@ -31,6 +31,7 @@ export function showDrafts(drafts) {
   for (const cell of allCells()) {
     if (cell.editor && !drafts.isUnsaved(idOf(cell))) cell.editor.text = saved.get(idOf(cell))?.source ?? originalOf(cell);
   }
+  reviewVerdicts();
 }
 
 /** List the drafts of cells that a new release has removed, until the reader deletes them. */
@@ -61,6 +62,7 @@ export async function change(cell) {
 }
 
 export function restore(cell) {
+  if (cell.editor.text !== originalOf(cell) && !confirm("Replace your code in this cell with the code that the lesson came with?")) return undefined;
   cell.editor.text = originalOf(cell);
   save(cell, lessonDrafts);
   return run(cell);
@@ -85,4 +87,5 @@ export async function restoreLessonDrafts() {
     cell.querySelector("details").open = true;
     cell.querySelector(".outputs").prepend(element("p", "told", "Your edits were restored but have not been run yet."));
   }
+  reviewVerdicts();
 }

@@ -1,6 +1,6 @@
 // A lab's page: its editors, the buttons of its cells, and the cells that the learner adds.
 
-import { allCells, idOf, originalOf, run, sourceOf } from "./cells.js";
+import { allCells, idOf, originalOf, reviewVerdicts, run, sourceOf } from "./cells.js";
 import { button, element } from "./dom.js";
 import { loadEditor, save, showDrafts, showLeftovers } from "./editing.js";
 import { connectNotebookButtons, drafts, newCellIds, notebook, textSections } from "./notebook.js";
@@ -60,8 +60,8 @@ function removeSection(section) {
 function deleteAdded(section) {
   const source = section.editor?.text ?? section.added.source;
   if (source.trim() && !confirm("Delete this cell and what you wrote in it?")) return;
-  drafts.set(idOf(section), null);
   removeSection(section);
+  drafts.set(idOf(section), null);
 }
 
 function setUp(cell, isEditable, source) {
@@ -101,6 +101,7 @@ async function showSaved() {
   [...document.querySelectorAll(".bd-article > section")].filter(isGone).forEach(removeSection);
   showDrafts(drafts);
   await showAdded([...saved].filter(([, draft]) => draft.type));
+  reviewVerdicts();
 }
 
 /** Replace all the learner's work on the page. It is shown even if the browser cannot save it. */

@@ -6,9 +6,11 @@ import { chooseFile, counted, download, element } from "./dom.js";
 import { Drafts } from "./drafts.js";
 import { showingProblems, showProblem } from "./notice.js";
 import { ask, lesson, withBusyNotice } from "./python.js";
+import { isSketch, savedSketch, saveSketch, sketchCells } from "./sketch.js";
 
 export const { notebook } = lesson.lab;
 export const drafts = new Drafts();
+const SLUG = notebook.metadata.dsviz.lab;
 
 export const textOf = (cell) => [cell.source].flat().join("");
 
@@ -42,16 +44,17 @@ function cellOf(section) {
 }
 
 /** Note that a file has what the page shows. That leaves out the drafts of removed cells. */
-function markInFile() {
+function markInFile(sketch) {
   const shown = sections().map(idOf);
   const entries = [...drafts.all()].filter(([id]) => shown.includes(id));
-  markExported({ drafts: Object.fromEntries(entries.map(([id, draft]) => [`${drafts.notebook} ${id}`, draft])) });
+  const answers = Object.fromEntries(Object.entries(sketch).map(([part, text]) => [`${SLUG}/sketch/${part}`, text]));
+  markExported({ answers, drafts: Object.fromEntries(entries.map(([id, draft]) => [`${drafts.notebook} ${id}`, draft])) });
 }
 
 function downloadNotebook() {
-  const text = JSON.stringify({ ...notebook, cells: sections().map(cellOf) }, null, 1);
-  download(`${notebook.metadata.dsviz.lab}.ipynb`, `${text}\n`);
-  markInFile();
+  const cells = sections().map(cellOf).flatMap((cell) => (cell.id === "sketch" ? [cell, ...sketchCells(SLUG)] : [cell]));
+  download(`${SLUG}.ipynb`, `${JSON.stringify({ ...notebook, cells }, null, 1)}\n`);
+  markInFile(savedSketch(SLUG));
 }
 
 /** Return how many cells hold work of the learner's that is not among these sources. */
@@ -67,11 +70,15 @@ async function openNotebook(file, showWork) {
   const content = new Uint8Array(await file.arrayBuffer());
   const found = JSON.parse(await withBusyNotice(() => ask("open", { name: file.name, content })));
   if (found.problem) throw new Error(found.problem);
-  const replaced = countReplaced([...Object.values(found.answers), ...found.added.map(({ source }) => source)]);
+  const { sketch = {} } = found.added.find(isSketch) ?? {};
+  const added = found.added.filter((one) => !isSketch(one)).map(({ type, after, source }) => ({ type, after, source }));
+  const replacesSketch = Object.entries(savedSketch(SLUG)).some(([part, text]) => part in sketch && sketch[part] !== text);
+  const replaced = countReplaced([...Object.values(found.answers), ...added.map(({ source }) => source)]) + replacesSketch;
   if (replaced && !confirm(`This replaces your work in ${counted(replaced, "cell")} of this page. To keep it, cancel and download the notebook first. Continue?`)) return;
   showProblem(`Opened ${file.name}. None of its code has been run.`, { untilNextRun: true });
-  await showWork(found);
-  markInFile();
+  await showWork({ answers: found.answers, added });
+  saveSketch(SLUG, sketch);
+  markInFile(sketch);
 }
 
 /** `showWork` is called with the answers and the added cells of a notebook that was opened. */

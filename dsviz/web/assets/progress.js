@@ -1,14 +1,31 @@
 // How far the reader is in each lesson and lab. dsviz/web/progress.py lists the questions that count.
 
 import { storedAnswers } from "./answers.js";
+import { Drafts } from "./drafts.js";
+import { comparingWith } from "./old_verdicts.js";
 
 const table = JSON.parse(document.getElementById("progress-table").textContent);
 const steps = JSON.parse(document.getElementById("steps-table").textContent);
 
-/** Return, by lab, whether each of its steps has passed. */
-export function passedSteps() {
+/** Return a function that tells whether a lab's last verdict of that name has passed, or null if its code has been edited since. */
+function verdictsOf(slug, answers) {
+  const isOld = comparingWith(new Drafts(`labs/${slug}/${slug}`).cells());
+  return (name) => {
+    const { note, judged } = answers[`${name}/verdict`] ?? {};
+    if (!note || !Array.isArray(judged?.cells) || !Array.isArray(judged.names)) return undefined;
+    return isOld(note, judged) ? null : judged.passed;
+  };
+}
+
+/** Return, by lab, whether each of its `steps` has passed, and whether the whole lab `passes`. */
+export function labProgress() {
   const answers = storedAnswers();
-  return new Map(Object.entries(steps).map(([slug, names]) => [slug, names.map((name) => answers[name] === true)]));
+  const ofLab = ([slug, names]) => {
+    const verdict = Object.keys(answers).some((name) => name.startsWith(`${slug}/lab/`)) ? verdictsOf(slug, answers) : () => undefined;
+    const passes = verdict(`${slug}/lab/all`) === true && verdict(`${slug}/lab/search`) !== false;
+    return [slug, { steps: names.map((name) => answers[name] === true && verdict(name) !== null), passes }];
+  };
+  return new Map(Object.entries(steps).map(ofLab));
 }
 
 /** A quiz answer is saved as the ids that were tried. Earlier versions saved their texts. */

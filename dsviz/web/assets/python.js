@@ -1,8 +1,9 @@
 // The page's side of Python, which runs in a worker: starts it, asks it, and stops it.
 
-import { keepAnswers, loadAnswers } from "./answers.js";
+import { keepAnswers, loadAnswers, newAnswers } from "./answers.js";
 import { download } from "./dom.js";
 import { clearBriefProblem, showLoading, showProblem, showStatus } from "./notice.js";
+import { onProgress as onAnswers } from "./progress.js";
 import { setBusy, snapshotCache } from "./offline.js";
 
 const PATIENCE_MS = 1000; // after which a reader who waits is told why
@@ -55,6 +56,7 @@ async function start() {
     document.documentElement.dataset.start = await Promise.race([broken, started]);
     performance.measure("python", { start: began });
     document.documentElement.dataset.python = "ready";
+    shareAnswers();
   } catch (cause) {
     worker?.terminate(); // its other downloads would go on reporting progress
     console.error(cause);
@@ -105,8 +107,18 @@ setInterval(() => {
     called with the share that is done, if Python reports it. */
 export async function ask(what, more = {}, onProgress = null) {
   await startPython();
+  shareAnswers();
   return post(what, more, onProgress);
 }
+
+/** Tell Python what another tab or an import has saved, so that no click here undoes that. */
+function shareAnswers() {
+  const changes = document.documentElement.dataset.python && newAnswers();
+  if (changes) post("answers", { changes }).catch(() => {}); // a new Python starts with all of them
+}
+
+onAnswers(shareAnswers);
+document.addEventListener("resume", shareAnswers);
 
 /** Do `work`, for which the reader waits, and offer to stop it. */
 export async function withBusyNotice(work) {

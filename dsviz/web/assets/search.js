@@ -11,8 +11,23 @@ function load(tag, properties) {
   return new Promise((onload, onerror) => document.head.append(Object.assign(document.createElement(tag), { ...properties, onload, onerror })));
 }
 
+/** Return a function that corrects a query. Pagefind would shorten an unknown word until something matches. */
+async function loadSpelling() {
+  const [words, { closest, distance }] = await Promise.all([fetch(new URL("words.json", BUNDLE)).then((found) => found.json()), import("./libraries/spelling.js")]);
+  const corrected = (word) => {
+    if (words.some((one) => one.startsWith(word))) return word;
+    const nearest = closest(word, words);
+    return distance(word, nearest) <= (word.length > 5 ? 2 : 1) ? nearest : null;
+  };
+  return (query) => {
+    const typed = query.toLowerCase().split(/([a-z]{3,})/);
+    const parts = typed.map((part, index) => (index % 2 ? corrected(part) : part));
+    return parts.includes(null) ? `"${query.replaceAll('"', "")}"` : parts.join(""); // in quotes, it has to match exactly
+  };
+}
+
 async function loadPagefind() {
-  await Promise.all([load("link", { rel: "stylesheet", href: new URL("pagefind-ui.css", BUNDLE) }), load("script", { src: new URL("pagefind-ui.js", BUNDLE) })]);
+  const [processTerm] = await Promise.all([loadSpelling(), load("link", { rel: "stylesheet", href: new URL("pagefind-ui.css", BUNDLE) }), load("script", { src: new URL("pagefind-ui.js", BUNDLE) })]);
   const close = Object.assign(document.createElement("button"), { type: "button", className: "close", textContent: "Close" });
   const element = document.createElement("div");
   dialog.replaceChildren(element, close);
@@ -20,6 +35,7 @@ async function loadPagefind() {
     element,
     bundlePath: BUNDLE.pathname,
     processResult: (result) => ({ ...result, meta: { ...result.meta, url: new URL(result.meta.url, SITE).href } }),
+    processTerm,
     pageSize: 8,
     showImages: false,
     // With the defaults, a short section that mentions a term beats the one that explains it.

@@ -143,6 +143,7 @@ const WORK = {
   start,
   snapshot,
   run: ({ cell, source }) => plainData(page.run(cell, source)),
+  answers: ({ changes }) => page._take_answers(changes),
   prepare: ({ cell }) => page.prepare(cell),
   open: ({ name, content }) => page._open(name, content),
   describe: ({ link, settings }) => page._describe(link, settings),

@@ -77,21 +77,27 @@ class Sketch(_Stage):
         saved = answer(f"{self._slug}/sketch/{part}")
         return saved if isinstance(saved, str) else ""
 
-    def save(self, texts: Mapping[str, str]) -> None:
-        """Save the parts of the sketch that have changed."""
+    def save(self, texts: Mapping[str, str], before: Mapping[str, str] | None = None) -> None:
+        """Save the parts that have changed. `before` has the texts that the edits began from.
+
+        If another tab or kernel has saved a part since, both versions are kept.
+        """
         too_long = []
         for part, title in SKETCH_PARTS.items():
-            text = str(texts.get(part, self._text(part)))
+            saved = self._text(part)
+            text = str(texts.get(part, saved))
+            if saved != (before or {}).get(part, saved) and saved not in text:
+                text = f"{saved}\n\n{text}"
             if len(text) > MOST_CHARACTERS:
                 too_long.append(title)
-            elif text != self._text(part):
+            elif text != saved:
                 keep(f"{self._slug}/sketch/{part}", text)
         if too_long:
             raise DsvizError(f"To save “{too_long[0]}”, cut it to {MOST_CHARACTERS:,} characters.")
 
-    def compare(self, texts: Mapping[str, str]) -> None:
+    def compare(self, texts: Mapping[str, str], before: Mapping[str, str] | None = None) -> None:
         """Save the sketch, and show the checklist if no part is empty."""
-        self.save(texts)
+        self.save(texts, before)
         for part, title in SKETCH_PARTS.items():
             if not self._text(part).strip():
                 raise DsvizError(f"Write a line or two under “{title}” first.")

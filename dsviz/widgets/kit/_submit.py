@@ -14,11 +14,12 @@ from dsviz.widgets.kit.base import script
 
 
 class Grade(NamedTuple):
-    """`status` is ``passed`` or ``failed``, and `report` is preformatted text."""
+    """`status` is ``passed`` or ``failed``. `report` is preformatted, and `judged` names cells."""
 
     status: str
     title: str
     report: str
+    judged: dict[str, Any]
 
 
 #: Grades a file, and reports how many of how many checks are done.
@@ -39,7 +40,8 @@ class Submit(NextStep):
         self._is_last = not is_problem(slug)  # a problem goes on with its debrief
         super().__init__(f"../labs/{slug}/{slug}")
 
-    def _grade(self, root: str, path: str) -> None:
+    def _grade(self, root: str, path: str, checked: Any = None) -> None:
+        """Grade a file. `checked` is the extension's note of the code in it."""
         file = Path(root, path).expanduser()
         if not file.is_file():  # the kernel may see the files elsewhere than the server does
             file = Path(file.name)
@@ -51,7 +53,8 @@ class Submit(NextStep):
         self._stopped, self._progress = False, f"Grading {file.name}…"
         try:
             self.refresh()
-            self._latest = self._grader(file, show)._asdict() | {"time": int(time.time())}
+            grade = self._grader(file, show)._asdict()
+            self._latest = grade | {"time": int(time.time()), "checked": checked}
         except KeyboardInterrupt:
             self._stopped = True
         finally:

@@ -19,7 +19,7 @@ function askStage(kit) {
   };
   kit.root.setAttribute("aria-label", "Questions for the interviewer");
   kit.root.append(h("p", { className: "dk-ask", text: said }), h("ul", { className: "dd-questions" }, ...questions.map(item)));
-  if (!left) kit.root.append(h("div", { className: "dk-row" }, button("Start again", () => kit.send("restart"))));
+  if (!left) kit.root.append(h("div", { className: "dk-row" }, erasingButton(kit, "Start again", "Forget which questions you asked?", () => kit.send("restart"), "restart")));
   kit.announce(said);
 }
 
@@ -27,25 +27,37 @@ function askStage(kit) {
 function sketchStage(kit) {
   const fields = {};
   const lists = {};
-  const texts = () => Object.fromEntries(Object.entries(fields).map(([id, field]) => [id, field.value]));
+  const known = {}; // the text that each field's edits began from
+  const edited = () => Object.keys(fields).filter((id) => fields[id].value !== known[id]);
+  const last = {}; // each part as Python last had it
+  const sent = new Set(); // texts whose echo may still come
   let timer;
+  const save = (verb) => {
+    clearTimeout(timer);
+    const texts = Object.fromEntries(edited().map((id) => [id, fields[id].value]));
+    kit.send(verb, { texts, before: { ...known } });
+    Object.assign(known, texts);
+    for (const text of Object.values(texts)) sent.add(text);
+  };
   const saveSoon = () => {
     clearTimeout(timer);
-    timer = setTimeout(() => kit.send("save", { texts: texts() }), 800);
+    timer = setTimeout(() => save("save"), 800);
   };
-  const compare = () => {
-    clearTimeout(timer);
-    kit.send("compare", { texts: texts() });
-  };
+  const compare = () => save("compare");
   kit.root.setAttribute("aria-label", "Your sketch");
   for (const { id, title, text } of kit.state.parts) {
-    fields[id] = h("textarea", { rows: 4, value: text, oninput: saveSoon, "data-key": id });
+    known[id] = last[id] = text;
+    fields[id] = h("textarea", { rows: 4, value: text, oninput: saveSoon, onchange: () => save("save"), "data-key": id });
     lists[id] = h("div");
     kit.root.append(h("label", { className: "dd-part" }, h("span", { className: "dk-ask", text: title }), fields[id]), lists[id]);
   }
   kit.root.append(h("div", { className: "dk-row" }, button("Compare with a good answer", compare, { primary: true })));
   kit.update = () => {
-    for (const { id, covers } of kit.state.parts) {
+    for (const { id, text, covers } of kit.state.parts) {
+      const isFromElsewhere = text !== last[id] && !sent.delete(text); // another tab or kernel
+      last[id] = text;
+      if (isFromElsewhere && !edited().includes(id)) fields[id].value = known[id] = text;
+      else if (kit.state.problem) known[id] = text; // it may have been too long to save
       if (!covers.length || lists[id].hasChildNodes()) continue;
       const points = covers.map((point) => h("li", {}, ...inline(point)));
       lists[id].append(h("p", { className: "dk-soft", text: "A good answer covers:" }), h("ul", {}, ...points));

@@ -31,6 +31,23 @@ function button(label, onclick, options = {}) {
   return node;
 }
 
+// A button that erases work asks first. It does not use a dialog, which some frontends block.
+function erasingButton(kit, label, question, erase, key) {
+  const show = (isAsking) => () => {
+    kit.local.asking = isAsking && key;
+    kit.draw();
+  };
+  if (kit.local.asking !== key) return button(label, show(true), { "data-key": key });
+  const confirm = () => {
+    show(false)();
+    erase();
+  };
+  // The second half of a double click is no answer.
+  const [cancel, yes] = [button("Cancel", show(false), { "data-key": key }), button(`Yes, ${label.toLowerCase()}`, ({ detail: clicks }) => clicks > 1 || confirm())];
+  kit.announce(question);
+  return h("span", { className: "dk-row" }, h("span", { text: question }), yes, cancel);
+}
+
 function themed(root, tokens) {
   const set = () => {
     const { jpThemeLight } = document.body.dataset;

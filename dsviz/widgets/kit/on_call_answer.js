@@ -71,7 +71,7 @@ function verdicts({ where, what, given, recovered, costs }) {
 }
 
 function debriefOf(kit) {
-  const { debrief, steps } = kit.state;
+  const { debrief, steps, counts } = kit.state;
   const { solved, began, story, route, fix, tempting, lasting_fix: lasting, lesson, precedent } = debrief;
   const part = (title, ...text) => h("p", {}, h("b", { text: `${title} ` }), ...text);
   const link = (href, text) => h("a", { href, text, target: "_blank", rel: "noopener" });
@@ -83,6 +83,7 @@ function debriefOf(kit) {
     "div",
     { className: "dc-debrief" },
     h("p", { className: "dc-headline", text: headline, tabIndex: -1, "data-key": "next" }),
+    solved && !counts && h("p", { className: "dk-soft", text: steps.length ? "The guided incident does not count toward your tally." : "This does not count toward your tally, because you had seen the answer. A new page does." }),
     verdicts(debrief),
     part(`What happened at ${began}.`, ...inline(story)),
     h("div", {}, h("b", { text: "The shortest route through the evidence" }), h("ol", {}, ...route.map(clue))),

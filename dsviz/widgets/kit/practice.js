@@ -9,12 +9,18 @@ function view(kit) {
   const { card, place } = kit.state;
   kit.root.setAttribute("aria-label", "Interview round");
   kit.root.classList.add("dk-interview", "dk-round");
+  kit.root.addEventListener("click", ignoreSecondClick, true);
   if (card) asked(kit, card);
   else {
     stopClock(kit);
     if (place < 0) before(kit);
     else after(kit);
   }
+}
+
+// By then, the button under the pointer may be one of the next card.
+function ignoreSecondClick(event) {
+  if (event.detail > 1 && event.target.matches("button")) event.stopPropagation();
 }
 
 function head(tag, text, ...more) {
@@ -50,7 +56,7 @@ function told(kit, card) {
   parts[0].tabIndex = -1;
   parts[0].dataset.key = "answer";
   const { place, count } = kit.state;
-  const next = button(place + 1 < count ? "Next card" : "Finish", () => kit.send("go_on"), { primary: true, "data-key": "question" });
+  const next = button(place + 1 < count ? "Next card" : "Finish", () => kit.send("go_on", { id: card.id }), { primary: true, "data-key": "question" });
   return h("div", {}, ...parts, h("div", { className: "dk-row" }, next, ...end(kit)));
 }
 

@@ -14,7 +14,7 @@ from typing import Any
 
 from dsviz._prose import counted
 from dsviz.answers import keep, kept
-from dsviz.answers._schedule import RESTS, next_box, priority, saved_box
+from dsviz.answers._schedule import RESTS, priority, rescheduled, saved_box
 from dsviz.content import LEVELS, Card, content, lessons
 from dsviz.errors import DsvizError, listed
 from dsviz.widgets.kit.base import Kit, script
@@ -175,7 +175,7 @@ class Practice(Kit):
         self.place = -1  # of the card that is asked; -1: the round has not begun
         self.opened: set[str] = set()
         self.met: dict[str, list[int]] = {}  # what was ticked in this round, by name
-        self.answered: list[tuple[Asked, int]] = []  # with the box that the card went to
+        self.answered: list[tuple[Asked, int]] = []  # with the days until the card is due
 
     @property
     def now(self) -> Asked | None:
@@ -202,21 +202,25 @@ class Practice(Kit):
         self.met[one.name] = ticked(one.card, met)
         keep_ticks(one.name, one.card, met)
 
-    def go_on(self) -> None:
-        """Put the card into its next box, and ask the next one."""
+    def go_on(self, id: str | None = None) -> None:
+        """Put the card into its next box, and ask the next. With `id`, only if that is asked."""
         one = self.now
+        if id is not None and (one is None or id != one.name):
+            return
         if one is None or one.name not in self.opened:
             raise DsvizError("Answer this card and open the model answer first.")
         met = self.met.setdefault(one.name, [])
-        before, _ = box_of(one, kept(one.lesson) | {one.name: None})
-        box = next_box(before, went_well(one.card, met))
+        before = box_of(one, kept(one.lesson) | {one.name: None})
+        box, since = rescheduled(*before, went_well(one.card, met), _today())
         keep_ticks(one.name, one.card, met)
-        keep(f"{one.name}/box", [box, _today().isoformat()])
-        self.answered.append((one, box))
+        keep(f"{one.name}/box", [box, since.isoformat()])
+        self.answered.append((one, RESTS[box - 1] - (_today() - since).days))
         self.place += 1
 
     def stop(self) -> None:
-        """End the round here; what was not answered stays as it was."""
+        """End the round here. A card with a tick counts, and the others stay as they were."""
+        if self.now is not None and self.met.get(self.now.name):
+            self.go_on()
         self.place = len(self.cards)
 
     def again(self) -> None:
@@ -241,16 +245,15 @@ class Practice(Kit):
             "card": card | {"title": one.title, "minutes": MINUTES[one.card.level]},
         }
 
-    def _result(self, one: Asked, box: int) -> dict[str, Any]:
-        days = RESTS[box - 1]
+    def _result(self, one: Asked, days: int) -> dict[str, Any]:
         return {
             "lesson": one.lesson,
             "title": one.title,
             "ask": one.card.ask,
             "met": len(self.met[one.name]),
             "of": len(points_of(one.card)),
-            "again": box == 1,
-            "back": f"due in {days} days" if days else "due in the next round",
+            "again": days == 0,
+            "back": f"due in {counted(days, 'day')}" if days else "due in the next round",
         }
 
     def _about(self) -> str:

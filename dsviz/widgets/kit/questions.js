@@ -68,6 +68,7 @@ function dueText([questions, cards]) {
 function wholeMenu(kit, { lessons, due }) {
   const own = (lesson) => lesson.kinds.filter((kind) => !kind.shared);
   const mastered = (kinds) => `${kinds.filter((kind) => kind.mastered).length} of ${kinds.length} mastered`;
+  const isPlaced = lessons.some(({ advice }) => advice);
   const fold = (lesson) => {
     const advice = lesson.advice ? ` · ${ADVICE[lesson.advice][0]}` : "";
     const summary = h("summary", {}, lesson.title, " ", soft(`· ${mastered(own(lesson))}${advice}`));
@@ -77,7 +78,7 @@ function wholeMenu(kit, { lessons, due }) {
   return [
     head("Practice", soft(mastered(lessons.flatMap(own)))),
     h("div", { className: "dk-row" }, leading(kit, "Mixed review", "review", {}, { primary: true }), dueText(due)),
-    h("div", { className: "dk-row" }, leading(kit, "Placement test", "place"), soft("15 minutes, to see which lessons you can skip.")),
+    h("div", { className: "dk-row" }, leading(kit, "Placement test", "place"), isPlaced && leading(kit, "Your last result", "_reopen"), soft(isPlaced ? "Your result stays until you have finished a new test." : "15 minutes, to see which lessons you can skip.")),
     h("p", { className: "dk-part-title", text: "Or practice one lesson" }),
     h("div", { className: "dk-lessons" }, ...lessons.map(fold)),
   ];
@@ -159,7 +160,7 @@ function judged(kit, result, stop) {
 
 function ended(kit, { results, lessons, due, is_path: isPath }) {
   const { mode } = kit.state;
-  const score = `${results.filter((one) => one.right).length} of ${results.length} correct.`;
+  const score = results.length || mode === "review" ? `${results.filter((one) => one.right).length} of ${results.length} correct.` : "Your last result.";
   kit.announce(score);
   const done = leading(kit, "Done", "leave", {}, { primary: true });
   if (mode === "review") {

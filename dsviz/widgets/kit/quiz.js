@@ -15,7 +15,7 @@ function view(kit) {
       h("span", { className: "dk-tag", text: "Quiz" }),
       h("span", { className: "dk-soft dk-tally", text: `${right} of ${items.length} correct` }),
       h("span", { className: "dk-space" }),
-      tried && button("Start over", () => kit.send("again"), { "data-key": "again" }),
+      tried && erasingButton(kit, "Start over", "Erase your answers to this quiz?", () => kit.send("again"), "again"),
     ),
     ...items.map((item, number) => question(kit, item, number)),
   );

@@ -22,14 +22,17 @@ class Quiz(Kit):
 
     def __init__(self, lesson: str, items: tuple[Question, ...]) -> None:
         self.lesson, self.items = lesson, items
-        #: For each question the answers tried, as places in the order shown.
-        self.tried: list[list[int]] = [self._kept(item) for item in items]
         super().__init__()
 
     @classmethod
     def of(cls, lesson: str, part: str | None = None) -> Quiz:
         """Return the quiz of a lesson. Raises DsvizError when it has none."""
         return cls(lesson, content(lesson)._part(part).questions)
+
+    @property
+    def tried(self) -> list[list[int]]:
+        """For each question, the places of the answers tried, here or in another tab or kernel."""
+        return [self._kept(item) for item in self.items]
 
     def _kept(self, item: Question) -> list[int]:
         kept = answer(f"{self.lesson}/{item.id}")
@@ -40,22 +43,19 @@ class Quiz(Kit):
         """Answer question `number` (from 0) with the answer at `place` (from 0)."""
         if not 0 <= number < len(self.items) or not 0 <= place < len(self.items[number].answers):
             raise DsvizError(f"there is no answer {place} to question {number}")
-        if place not in self.tried[number]:
-            self.tried[number].append(place)
-            self._keep(number)
+        if place not in (tried := self._kept(self.items[number])):
+            self._keep(self.items[number], [*tried, place])
         self.refresh()
 
     def again(self) -> None:
         """Forget all answers to this quiz."""
-        self.tried = [[] for _ in self.items]
-        for number in range(len(self.items)):
-            self._keep(number)
+        for item in self.items:
+            self._keep(item, [])
         self.refresh()
 
-    def _keep(self, number: int) -> None:
-        item = self.items[number]
+    def _keep(self, item: Question, places: list[int]) -> None:
         ids = item.answer_ids  # a question that a program made may have none
-        tried = [(ids or item.answers)[place] for place in self.tried[number]]
+        tried = [(ids or item.answers)[place] for place in places]
         keep(f"{self.lesson}/{item.id}", {"tried": tried} if ids else tried)
 
     @property
@@ -68,12 +68,12 @@ class Quiz(Kit):
         item = self.items[number]
         return [
             {"place": p, "right": p == item.right, "why": item.why[p]}
-            for p in reversed(self.tried[number])
+            for p in reversed(self._kept(item))
         ]
 
     def hint(self, number: int) -> str:
         """Return the hint of question `number` once it was missed twice."""
-        item, tried = self.items[number], self.tried[number]
+        item, tried = self.items[number], self._kept(self.items[number])
         missed = item.right not in tried and len(tried) >= HINT_AFTER
         return item.hint if missed else ""
 
@@ -87,7 +87,7 @@ class Quiz(Kit):
                     "answers": item.answers,
                     "said": self.feedback(number),
                     "hint": self.hint(number),
-                    "done": item.right in self.tried[number],
+                    "done": item.right in self._kept(item),
                 }
                 for number, item in enumerate(self.items)
             ],

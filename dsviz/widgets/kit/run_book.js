@@ -17,7 +17,7 @@ function view(kit) {
     kit.root.append(h("p", { className: "dk-soft", text: "Save your answers above to compare them with what happened." }), h("div", { className: "dk-row" }, show));
     return;
   }
-  const save = !after && askBeforeResult(kit, () => kit.state.written.map((text, i) => kit.local[i] ?? text));
+  const save = !after && askBeforeResult(kit, () => kit.state.written.map((text, i) => kit.local[i] ?? (text || null)));
   kit.root.append(
     h("p", { className: "dk-ask" }, h("span", { className: "dk-tag", text: "Run book" }), incident),
     after ? compared(kit) : written(kit, save),

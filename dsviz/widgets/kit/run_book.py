@@ -43,7 +43,9 @@ class RunBook(Kit):
         """Keep the line: a text for each question. Raises DsvizError for one without any text."""
         if not isinstance(value, list) or not any(str(text or "").strip() for text in value):
             raise DsvizError("Answer at least one of the three questions first.")
-        texts = [str(text or "").strip() for text in value[: len(ASKS)]]
+        # A field that was left empty says None. Another tab or kernel may have filled it since.
+        pairs = zip(value, self.written, strict=False)
+        texts = [str(saved if text is None else text).strip() for text, saved in pairs]
         if max(map(len, texts)) > LONGEST:
             raise DsvizError(f"Shorten your answers to {LONGEST} characters each.")
         cause, *others = *texts, *[""] * (len(ASKS) - len(texts))

@@ -32,7 +32,7 @@ function view(kit) {
     kit.local.problem && h("p", { className: "dk-problem", role: "alert", text: kit.local.problem }),
     stopped && h("p", { className: "dk-problem", role: "alert", text: "Grading was stopped before it finished." }),
     result && h("p", { className: "dk-tally" }, h("b", { className: "dk-verdict", text: result.title })),
-    result && h("p", { className: "dk-soft dk-tally", text: `Graded on ${dateOf(result.time)}. Later changes to your code are not included.` }),
+    result && h("p", { className: "dk-soft dk-tally", text: `Graded on ${dateOf(result.time)}.` }),
     result && h("pre", { className: "dk-report dk-tally", tabIndex: 0, text: result.report }),
     kit.state.isLast && nextRow(kit, result?.status === "passed"),
   ];

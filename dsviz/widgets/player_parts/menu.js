@@ -75,7 +75,9 @@ export class Menu {
         empty.reportValidity();
         return;
       }
-      const fault = { fault: entry.fault, at: this.player.now(), ...target() };
+      const where = target();
+      if (!where) return;
+      const fault = { fault: entry.fault, at: this.player.now(), ...where };
       for (const [field, input] of inputs) {
         const value = input.querySelector("input").value;
         if (value !== "") fault[field.name] = Number(value);
@@ -215,7 +217,14 @@ export class Menu {
     const nodes = this.inOrder();
     const boxes = nodes.map((node) => h("input", { type: "checkbox", value: run.names[node], checked: chosen.includes(node) }));
     const group = () => boxes.filter((box) => box.checked).map((box) => box.value);
-    const items = view.menus.group.map((entry) => this.item(entry, () => ({ a: group() })));
+    const items = view.menus.group.map((entry) => this.item(entry, () => (hasTwoSides() ? { a: group() } : null)));
+    // The browser shows the message at the first box.
+    const hasTwoSides = () => {
+      const count = group().length;
+      boxes[0].setCustomValidity(count && count < boxes.length ? "" : "Tick at least one node, and leave at least one for the other side.");
+      return boxes[0].reportValidity();
+    };
+    for (const box of boxes) box.addEventListener("change", () => boxes[0].setCustomValidity(""));
     const labels = boxes.map((box, i) => h("label", {}, box, run.titles[nodes[i]]));
     this.open("Partition", `at ${ms(this.player.now())}`, [h("div", { class: "ds-boxes", role: "group", "aria-label": "Nodes to partition from the rest" }, ...labels), ...items], at, opener);
     if (chosen.length) this.box.querySelector(".ds-item button").focus({ preventScroll: true });

@@ -106,7 +106,7 @@ _SAFE = Search("transactions", transactions, MODEL, _SO_FAR, 640, ("read", "audi
 _RECOVERY = Search("recovery", recovery, MODEL, _ALL, runs=150)
 SEARCHES = (
     _SAFE,
-    _RECOVERY,
+    replace(_RECOVERY, storm_share=0),  # its rare bugs need all the runs, for chains of crashes
     replace(_SAFE, name="disorder", cluster=disorder, runs=80),
     odd_values(_SAFE, 30, writes=("write",)),
     long_runs(replace(_SAFE, properties=_SAFETY), 8, steady, times=50),  # over 100 epochs

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from random import Random
 
@@ -59,7 +60,7 @@ _STEADY = Search("steady", partial(cluster, (6, 9, 20)), MODEL, PROMISES, runs=3
 _BUSY = Search("busy", partial(cluster, (1, 2, 2, 3, 4)), MODEL, _SAFETY, runs=400, probes=("get",))
 SEARCHES = (
     _STEADY,
-    _BUSY,
+    replace(_BUSY, storm_share=0),  # its rare bugs need all the runs
     odd_values(_STEADY, 120, writes=("put",), keys=PREFIXES),
     long_runs(_BUSY, 16, partial(cluster, (5, 7), extra_ms=14 * MODEL.until), times=15),
     long_outages(_STEADY, 15),

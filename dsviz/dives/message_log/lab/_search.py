@@ -168,7 +168,7 @@ _SAFETY = Search(
 )
 _RECOVERY = Search("recovery", recovery, MODEL, (*SAFETY, *LIVENESS), runs=75, probes=("read",))
 SEARCHES = (
-    _SAFETY,
+    replace(_SAFETY, storm_share=0),  # its rare bugs need all the runs
     _RECOVERY,
     odd_values(_SAFETY, 30, writes=("produce",), values=("",)),  # the checks need distinct values
     long_runs(_SAFETY, 12, long_log, times=5),

@@ -213,7 +213,7 @@ _FEW = _search("few chats", few_chats, 140)
 _MANY = _search("many chats", many_chats, 180)
 SEARCHES = (
     _FEW,
-    _MANY,
+    replace(_MANY, storm_share=0),  # its rare bugs need all the runs
     # With faults, the text allows only eight messages from each phone.
     long_runs(_FEW, 8, times=5, bursts=False),
     long_runs(

@@ -1,0 +1,128 @@
+"""Builds the classes for a check from the notebook's cells, as the grader will.
+
+The kernel's own classes may be from code that has been edited, has failed or is gone since.
+"""
+
+from __future__ import annotations
+
+import builtins
+import io
+import sys
+from collections.abc import Callable, Collection, Iterable, Sequence
+from contextlib import redirect_stdout
+from types import CodeType, SimpleNamespace
+from typing import Any
+
+from dsviz._cells.judged import dependencies
+from dsviz.grading._in_kernel.step_classes import (
+    Cells,
+    defining_cells,
+    in_kernel,
+    named,
+    with_lab_names,
+)
+from dsviz.grading._notebook.check_records import output_metadata
+from dsviz.grading.lab import Lab
+from dsviz.grading.source import FAILED, GIVEN, MODULE, compiled, executed
+from dsviz.grading.submission import answers, grade_id, source_of, submitted
+from dsviz.sim.node import Node
+
+
+class CheckedCode:
+    """The code that the arguments of a check stand for. Without `cells`, they stand for themselves.
+
+    A cell that has run in this kernel has `has_run`. Of several answers, the last of those counts.
+    """
+
+    def __init__(
+        self,
+        lab: Lab,
+        work: Iterable[Any],
+        cells: Cells | None,
+        on_compile: Callable[[CodeType], None] | None = None,
+    ) -> None:
+        self._lab, self._work, self._has_cells = lab, with_lab_names(lab, work), bool(cells)
+        held = {c.__name__: c for c in self._work if isinstance(c, type) and issubclass(c, Node)}
+        asked = (one for item in self._work if isinstance(item, dict) for one in lab.asked(item))
+        self._questions = list(asked)
+        self.names = [*held, *(one.variable for one in self._questions)]
+        ran = [cell for cell in cells or () if cell.get("has_run")]
+        #: Saved with a pass, it makes the grader choose the same cells.
+        self.record = output_metadata(ran, in_kernel(lab, held.values()), self.names) if ran else {}
+        record = {"cell_type": "code", "outputs": [{"metadata": self.record}]}
+        self.cells = [*cells, record] if cells else defining_cells(lab, held.values())
+        self.submission = submitted({"cells": [dict(cell) for cell in self.cells]}, lab)
+        self.code = self.submission.code()
+        self._namespace: dict[str, Any] = self._executed(on_compile) if cells and held else held
+        known = {*lab.classes, *(name for check in lab.checks for name in check.needs)}
+        found = {name: cls for name, cls in held.items() if name not in known} | self.defined(held)
+        self.classes = {name: found[name] for name in held if name in found}
+        lost = (cls for name, cls in held.items() if name not in self.classes)
+        lineage = (base.__name__ for cls in lost for base in cls.__mro__[::-1])
+        #: The first class that is needed and that the code does not define, or "".
+        self.missing = next(
+            (one for one in lineage if one in known and not self.defined([one])), ""
+        )
+
+    def defined(self, names: Iterable[str]) -> dict[str, type[Node]]:
+        """Return those of these classes that the code defines."""
+        found = ((name, self._namespace.get(name)) for name in names)
+        return {n: named(c, n) for n, c in found if isinstance(c, type) and issubclass(c, Node)}
+
+    def current(self, cls: type[Node]) -> type[Node]:
+        """Return the class from the cells for one that was passed."""
+        names = (one.__name__ for one in with_lab_names(self._lab, [cls]))
+        return next((self.classes[name] for name in names if name in self.classes), cls)
+
+    def _executed(self, on_compile: Callable[[CodeType], None] | None) -> dict[str, Any]:
+        codes = compiled(self.code)
+        for code in codes:
+            if on_compile is not None:
+                on_compile(code)
+        with redirect_stdout(io.StringIO()):  # the cells have printed that when they ran
+            return executed(codes, __builtins__=vars(builtins) | {"__import__": _import})
+
+    def error_of(self, name: str) -> Exception | None:
+        """Return the first error in the cell that should define a class."""
+        errors: dict[str, Exception] = self._namespace.get(FAILED, {})
+        return errors.get(f"<cell {self._lab.classes.get(name)}>")
+
+    def arguments(self) -> tuple[Any, ...]:
+        """Return the check's arguments from the cells. Raises DsvizError for unreadable answers."""
+        if not self._has_cells:
+            return self._work
+        others = (
+            one
+            for one in self._work
+            if not isinstance(one, dict) and getattr(one, "__name__", "") not in self.classes
+        )
+        given = (answers(self.submission, one) for one in self._questions)
+        return (*self.classes.values(), *given, *others)
+
+    def judged(self) -> dict[str, Any]:
+        """Return what a verdict on this code depends on."""
+        return judged(self._lab, self.cells, self.names)
+
+
+def judged(lab: Lab, cells: Cells, names: Collection[str]) -> dict[str, Any]:
+    """Return the cells that these names depend on, and the names that no other may touch."""
+    code = [dict(one) for one in cells if one.get("cell_type") == "code" and "id" in one]
+    sources: dict[str, str] = {}
+    for cell in code:  # JupyterLab can give a copy the id of its original
+        sources[str(cell["id"])] = f"{sources.get(str(cell['id']), '')}\n{source_of(cell)}".strip()
+    ids, wanted = dependencies(sources, names)
+    places = {**lab.classes, **{one.variable: one.cell for one in lab.questions}}
+    homes = {places[name] for name in wanted & places.keys()}
+    ids |= {str(cell["id"]) for cell in code if grade_id(cell, homes)}
+    return {"cells": sorted(ids), "names": sorted(wanted - vars(builtins).keys())}
+
+
+def _import(
+    name: str, globals: Any = None, locals: Any = None, fromlist: Sequence[str] = (), level: int = 0
+) -> Any:
+    """Import only what the grader's processes have."""
+    if name == "dsviz":
+        return SimpleNamespace(__name__=name, **GIVEN)
+    if name.partition(".")[0] not in {*sys.stdlib_module_names, MODULE}:
+        raise ModuleNotFoundError(f"the grader has only Python's standard library, and no {name}")
+    return __import__(name, globals, locals, fromlist, level)

@@ -1,0 +1,213 @@
+"""A verdict describes the code that is on the page now, or it is marked as old.
+
+IPython runs the checks, the real grader grades, and Node.js runs the extension's comparison.
+"""
+
+import json
+import re
+import shutil
+import subprocess
+from functools import cache
+from random import Random
+
+import lab_work
+import pytest
+from labtools import ROOT
+
+from dsviz.answers import answer
+from dsviz.grading.grade import Bench, grade
+from dsviz.grading.lab import lab_named
+from dsviz.grading.submission import Submission
+
+FIRST, RETRIES = "00-your-first-node", "05-idempotence"
+COMPARE = """
+import { readFileSync } from "node:fs";
+import { comparingWith, noteOf } from "./old_verdicts.mjs";
+const isOld = ([then, judged, now]) => comparingWith(now)(noteOf(then), judged);
+console.log(JSON.stringify(JSON.parse(readFileSync(0)).map(isOld)));
+"""
+
+
+class Page(lab_work.Work):
+    """A solved lab whose frontend sends the cells with each run, as the extension does."""
+
+    session = "ours"
+
+    def restart(self):
+        super().restart()
+        sent = {"session": "ours", "cells": self.notebook["cells"]}
+        parent = {"metadata": {"dsviz_page": sent}}
+        self.shell.get_parent = lambda: parent | {"header": {"session": self.session}}
+
+    def sources(self):
+        return [{"id": one["id"], "source": one["source"]} for one in self.notebook["cells"]]
+
+    def verdict(self, id):
+        """Run a check. Return whether it passes, the page at that time, and what it has judged."""
+        result = self.run(id)
+        judged = result._metadata["dsviz_judged"]
+        return result.outcome.status == "passed", self.sources(), judged
+
+
+@pytest.fixture
+def opened(monkeypatch, tmp_path):
+    def open_lab(slug):
+        page = Page(monkeypatch, slug)
+        for cell in page.notebook["cells"]:
+            cell["source"] = "".join(cell["source"])
+        page.restart()
+        page.run(*page.answers)
+        return page
+
+    with lab_work.isolated(monkeypatch, tmp_path):
+        yield open_lab
+
+
+@pytest.fixture
+def are_old(tmp_path):
+    if not shutil.which("node"):
+        pytest.skip("Node.js is not installed")
+    shutil.copy(ROOT / "dsviz/labextension/lib/old_verdicts.js", tmp_path / "old_verdicts.mjs")
+    (tmp_path / "compare.mjs").write_text(COMPARE, encoding="utf-8")
+
+    def compare(cases):
+        command, text = ["node", tmp_path / "compare.mjs"], json.dumps(cases).encode()
+        return json.loads(subprocess.check_output(command, input=text, timeout=60))
+
+    return compare
+
+
+@cache
+def passes_in_the_grader(slug, step, cells):
+    lab = lab_named(slug)
+    with Bench(Submission(lab, dict(cells)), explain=False) as bench:
+        return all(bench.mark(one).holds for one in lab.checks if one.step == step)
+
+
+def broken(source, random):
+    """Return a cell in which the first statement of each method is one that goes wrong."""
+    return re.sub(
+        r"(?m)^(    def .*:\n)", rf"\1        {random.choice(('return', 'typo'))}\n", source
+    )
+
+
+def edit(page, id, solved, random):
+    cell, kind = page[id], random.choice(("break", "empty", "rename", "syntax", "helper", "undo"))
+    helper = f"helper-{id}"
+    page.notebook["cells"][:] = (one for one in page.notebook["cells"] if one["id"] != helper)
+    header = re.search(r"(?m)^class (\w+)\((.*)\):", solved[id])
+    if kind == "helper":  # which a later edit of this step deletes
+        page.add(helper, solved[id].replace(header[0], f"class Own{header[1]}({header[2]}):"), id)
+        page.notebook["cells"].remove(cell)
+        page.notebook["cells"].insert(page.notebook["cells"].index(page[helper]) + 1, cell)
+        cell["source"] = f"class {header[1]}(Own{header[1]}):\n    pass"
+        return [helper, id]
+    cell["source"] = {
+        "break": broken(cell["source"], random),
+        "empty": random.choice(("", re.sub(r"(?m)^", "# ", solved[id]))),
+        "rename": solved[id].replace(header[0], f"class Mine({header[2]}):"),
+        "syntax": solved[id].replace(header[0], header[0][:-1]),
+        "undo": solved[id],
+    }[kind]
+    return [id]
+
+
+@pytest.mark.parametrize(("slug", "seed"), [(FIRST, 1), (RETRIES, 2)])
+def test_after_random_edits_no_unmarked_verdict_disagrees_with_the_grader(
+    opened, are_old, slug, seed
+):
+    page, random = opened(slug), Random(seed)
+    steps = [step.id for step in page.lab._guide.steps]
+    solved = {id: page[id]["source"] for id in steps}
+    verdicts = {id: page.verdict(f"check-{id}") for id in steps}
+    edited, seen = [], set()
+    for _ in range(12):
+        id = random.choice(edited + steps[len(steps) // 2 :] + [random.choice(steps)])
+        edited += [id] * 4
+        touched = edit(page, id, solved, random)
+        if random.random() < 0.5:
+            page.run(*touched)
+        if random.random() < 0.25:  # reopened, with a new kernel in which the classes have to exist
+            now = {id: page[id]["source"] for id in steps}
+            page.restart()
+            for step in steps:
+                page[step]["source"] = solved[step]
+            page.run(*page.answers)
+            for step in steps:
+                page[step]["source"] = now[step]
+        for step in random.sample(steps, 2):
+            verdicts[step] = page.verdict(f"check-{step}")
+        marks = are_old([[then, judged, page.sources()] for _, then, judged in verdicts.values()])
+        cells = tuple(page.submission().cells.items())
+        for (step, (passed, *_)), is_old in zip(verdicts.items(), marks, strict=True):
+            seen.add("old" if is_old else passed)
+            assert is_old or passed == passes_in_the_grader(slug, step, cells), (step, cells)
+    assert seen == {"old", True, False}
+
+
+@pytest.mark.parametrize(
+    ("id", "source", "is_old"),
+    [
+        ("reply", "", True),
+        ("given", "ServerBase = 0", True),
+        ("new", "class BasicServer(ServerBase): pass", True),
+        ("new", "if True:\n    BasicServer.on_add = None", True),
+        ("new", "from mine import *", True),
+        ("send", "class BasicCl", False),
+        ("deduplicate", "class IdempotentServer(BasicServer):\n    other = BasicServer", False),
+        ("new", "lab.playground(BasicServer)\nprint(BasicServer)", False),
+    ],
+)
+def test_only_an_edit_that_could_matter_marks_a_verdict(opened, are_old, id, source, is_old):
+    page = opened(FIRST)
+    _, then, judged = page.verdict("check-reply")
+    page.add("new", "", "check-all")
+    page[id]["source"] = source
+    assert are_old([[then, judged, page.sources()]]) == [is_old]
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "said"),
+    [
+        ("(BasicServer)", "(BasicSerer)", "`IdempotentServer` in step 4 cannot be defined: line 1"),
+        ("class IdempotentServer", "class Mine", "No cell defines the class `IdempotentServer`"),
+        ("def on_add(self, msg):", "def on_add(self, msg)", "has a syntax error in line 2"),
+        ("class ", "from numpy import ndarray as BasicServer\ndel BasicServer\nclass ", "numpy"),
+    ],
+)
+def test_a_class_that_only_the_kernel_still_has_is_not_checked(opened, old, new, said):
+    page = opened(FIRST)
+    page.passes("check-crash")
+    assert answer(f"{FIRST}/lab/crash") is True
+    page["deduplicate"]["source"] = page["deduplicate"]["source"].replace(old, new)
+    result = page.run("check-crash")
+    assert result.outcome.status == "unfinished"
+    assert said in result.outcome.sentences[0]
+    assert answer(f"{FIRST}/lab/crash") is False
+    waiting = page.shell.run_cell("lab.search(Server, Client)").result
+    assert waiting.outcome.status == "unfinished"
+
+
+def test_cells_that_a_file_has_put_into_a_request_are_not_run(opened):
+    page = opened(FIRST)
+    page["reply"]["source"], page.session = "raise SystemExit", "another"
+    page.passes("check-reply")
+
+
+def test_answers_are_read_from_the_page(opened):
+    page = opened(RETRIES)
+    [questions] = page.lab.questions
+    page.passes(questions.cell, f"check-{questions.cell}")
+    page[questions.cell]["source"] = f"{questions.variable} = {{}}"
+    assert page.run(f"check-{questions.cell}").outcome.status != "passed"
+
+
+@pytest.mark.parametrize("ending", ["raise NotImplementedError('write this part')", "if"])
+def test_an_unfinished_lab_shows_the_points_that_its_grade_gives_for_steps(opened, ending):
+    page = opened(FIRST)
+    start = "class ReportingServer(DurableServer):\n    def on_start(self):\n        "
+    page["broadcast"]["source"] = start + ending
+    result, graded = page.run("check-all"), grade(page.submission())
+    assert graded.points == 5
+    assert result.outcome.sentences[-1] == f"{graded.notes[-1]}."
+    assert "earns 5 points" in graded.notes[-1]
