@@ -93,7 +93,10 @@ def test_what_went_badly_comes_back_in_the_next_round_and_the_rest_later(monkeyp
 
 
 def test_a_card_rests_twice_as_long_each_time_and_goes_back_to_the_first_box(monkeypatch):
+    months = iter(range(7))
+
     def answer_once(good):
+        later(monkeypatch, 30 * next(months))
         shown = lesson.interview_round(lessons=["04-quorum"], level="staff")
         play(shown, lambda one: good)
         return shown._view["results"][0]["back"]
@@ -102,6 +105,30 @@ def test_a_card_rests_twice_as_long_each_time_and_goes_back_to_the_first_box(mon
     assert said == [f"due in {days} days" for days in (2, 4, 8, 16, 16)]
     assert answer_once(False) == "due in the next round"
     assert answer_once(True) == "due in 2 days"
+
+
+def test_a_card_moves_up_only_when_it_is_due(monkeypatch):
+    def rest_after_a_round():
+        shown = lesson.interview_round(480, "04-quorum")
+        play(shown)
+        return {result["back"] for result in shown.state()["results"]}
+
+    for days, back in ((0, "2 days"), (0, "2 days"), (1, "1 day"), (2, "4 days"), (3, "3 days")):
+        later(monkeypatch, days)
+        assert rest_after_a_round() == {f"due in {back}"}
+
+
+def test_a_double_click_goes_on_once_and_the_end_counts_a_ticked_card():
+    shown = lesson.interview_round(30, "04-quorum")
+    click(shown, "begin")
+    click(shown, "unfold", id=(first := shown.now.name))
+    for _ in range(2):
+        click(shown, "go_on", id=first)
+    assert (shown.place, shown._view.get("problem")) == (1, None)
+    click(shown, "unfold", id=shown.now.name)
+    click(shown, "score", id=shown.now.name, met=[0])
+    click(shown, "stop")
+    assert [result["met"] for result in shown.state()["results"]] == [0, 1]
 
 
 def test_what_was_ticked_in_the_lesson_itself_counts():

@@ -32,10 +32,7 @@ def require_no_exception(trace: Trace) -> None:
 
 @contextmanager
 def extra_test(what_happens: str) -> Iterator[None]:
-    """Introduce the reasons from a case that the cell does not show, unless this is "".
-
-    The cell's own search may well find nothing, and would seem to contradict a bare reason.
-    """
+    """Introduce the reasons from a case that the cell does not show, unless this is empty."""
     try:
         yield
     except NotYet as reason:

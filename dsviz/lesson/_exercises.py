@@ -41,7 +41,7 @@ def verdict_on(lesson: str, *parts: Any, then: Callable[[], Any] | None = None) 
             elif then is not None:
                 verdict = _with_figure(verdict, then)
         except Exception as error:  # in the learner's code, or because of what that returned
-            verdict = ExerciseVerdict(False, _missing_return(answer) or _raised(error, answer))
+            verdict = ExerciseVerdict(False, _raised(error, answer))
     return replace(verdict, printed=str(printed))
 
 
@@ -96,8 +96,8 @@ def _raised(error: Exception, answer: Answer) -> str:
     report = str(error) if isinstance(error, HandlerRaised) else explained(error)
     *frames, said = _PRIVATE_CLASS.sub("it", report).splitlines()
     if place := answer.place_in(frames):
-        return f"Your code raised an exception {place}: {said}"
-    return f"Your answer could not be checked: {said}"
+        return f"Your code raised an exception {place}: {said}".removesuffix(": ")
+    return _missing_return(answer) or f"Your answer could not be checked: {said}"
 
 
 def _goal_of(lesson: str) -> Callable[..., str]:

@@ -216,7 +216,7 @@ class Lesson:
             return still
         if "text/html" in data:
             html = "".join(data["text/html"]).removeprefix(PREDICT_FIRST).replace(RUN_TO_ANSWER, "")
-            return html if 'class="ds-exercise' in html else f'<div class="widget">{html}</div>'
+            return f'<div class="widget">{html}</div>'
         if "text/markdown" in data:
             return prose("".join(data["text/markdown"]))
         return still

@@ -172,7 +172,7 @@ def test_only_an_edit_that_could_matter_marks_a_verdict(opened, are_old, id, sou
         ("(BasicServer)", "(BasicSerer)", "`IdempotentServer` in step 4 cannot be defined: line 1"),
         ("class IdempotentServer", "class Mine", "No cell defines the class `IdempotentServer`"),
         ("def on_add(self, msg):", "def on_add(self, msg)", "has a syntax error in line 2"),
-        ("class ", "from numpy import ndarray as BasicServer\ndel BasicServer\nclass ", "numpy"),
+        ("class ", "import numpy\n@numpy.vectorize\nclass ", "standard library, and no numpy"),
     ],
 )
 def test_a_class_that_only_the_kernel_still_has_is_not_checked(opened, old, new, said):

@@ -32,6 +32,7 @@ def test_a_right_answer_is_saved_and_opens_the_player():
     pins = ["metric/db-1/received from db-2/s"]
     told = click(pager, "act", **RIGHT | {"pins": pins})["debrief"]
     assert told["solved"]
+    assert pager._desk._view["counts"]
     assert [clue["pinned"] for clue in told["route"]] == [False, True]
     assert answer(SAVED) is True
     assert isinstance(pager.children[1], Player)
@@ -45,7 +46,8 @@ def test_a_wrong_action_has_its_consequences_and_a_second_try_does_not_count():
     assert not click(pager, "act", **RIGHT | {"action": "stop db-2"})["debrief"]["recovered"]
     assert {one.value for one in pager.telemetry.metric("checkout", "succeeded/s")[-5:]} == {0}
     click(pager, "again")
-    assert click(pager, "act", **RIGHT)["debrief"]["solved"]
+    shown = click(pager, "act", **RIGHT)
+    assert (shown["debrief"]["solved"], shown["counts"]) == (True, False)
     assert answer(SAVED) is None
 
 

@@ -150,6 +150,19 @@ def test_the_placement_test_fits_its_time_and_can_be_continued():
     assert concept_map().state()["concepts"][0]["advice"] == "take"
 
 
+def test_a_new_placement_test_keeps_the_last_result_until_it_is_finished():
+    placed(knows=True)
+    before, widget = kept()["placement"], practice()._questions
+    widget.place()
+    widget.answer()
+    widget.leave()
+    assert kept()["placement"] == before
+    widget._reopen()
+    shown = {one["slug"]: one["advice"] for one in widget.state()["end"]["lessons"]}
+    assert before.items() <= shown.items()
+    assert set(placed(knows=False)) == {"take"}
+
+
 def test_damaged_progress_is_ignored():
     for name in ("placement", f"{COMMIT.id}/streak", f"{COMMIT.id}/box"):
         keep(name, "nonsense")

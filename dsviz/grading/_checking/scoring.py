@@ -17,7 +17,8 @@ def scored(
     The points of the marks add up to the grade, because nbgrader adds them up by itself.
     """
     most = passing(lab.points) - 1
-    marks, notes = _with_steps(lab, list(marks), run)
+    credit, note = step_credit(lab, sum(mark.points for mark in marks), run)
+    marks, notes = _adjusted(list(marks), credit), [note] if note else []
     excess = sum(mark.points for mark in (*marks, *answers)) - most
     if excess > 0 and any(mark.breach for mark in marks):
         marks = _adjusted(marks[::-1], -excess)[::-1]
@@ -28,30 +29,23 @@ def scored(
     return Result(lab.slug, (*marks, *answers), tuple(notes))
 
 
-def _with_steps(
-    lab: Lab, marks: list[Mark], run: Callable[[Check], Mark]
-) -> tuple[list[Mark], list[str]]:
-    """Raise the points for code to what its finished steps are worth."""
-    earned = sum(mark.points for mark in marks)
-    if earned >= _worth(lab, len(_steps(lab))):
-        return marks, []
-    worth, note = step_credit(lab, run)
-    return (_adjusted(marks, worth - earned), [note]) if worth > earned else (marks, [])
-
-
-def step_credit(lab: Lab, run: Callable[[Check], Mark]) -> tuple[int, str]:
-    """Return the points that the finished steps are worth, and a note that says so."""
+def step_credit(lab: Lab, earned: int, run: Callable[[Check], Mark]) -> tuple[int, str]:
+    """Return how much more than `earned` the finished steps are worth, with a note if anything."""
     steps = _steps(lab)
+    if earned >= _worth(lab, len(steps)):
+        return 0, ""
     checks = ([check for check in lab.checks if check.step == step] for step in steps)
     finished = [own[0].step for own in checks if all(run(check).holds for check in own)]
     worth = _worth(lab, len(finished))
+    if (credit := worth - earned) <= 0:
+        return 0, ""
     note = f"Your code earns {counted(worth, 'point')} for the steps whose checks pass"
     if lab._guide is None:
-        return worth, f"{note} ({len(finished)} of {len(steps)}: {', '.join(map(str, finished))})"
+        return credit, f"{note} ({len(finished)} of {len(steps)}: {', '.join(map(str, finished))})"
     left = [lab._guide.step(step) for step in steps if step not in finished]
     named = "; ".join(f"step {one.number}, “{one.title}”" for one in left)
     note += f" ({len(finished)} of {len(steps)})"
-    return worth, f"{note}. Still to do: {named}" if left else note
+    return credit, f"{note}. Still to do: {named}" if left else note
 
 
 def _steps(lab: Lab) -> list[str]:

@@ -138,8 +138,8 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
         if outcome is None:
             outcome, marks = _checked(lab, current, checked, bool(cells), failures.append)
             player = _player(lab, step, checked.classes, marks)
-        elif step is None and cells:
-            outcome = _with_credit(lab, checked, outcome)
+        if step is None and cells and _is_final(lab, checked) and outcome.status != "passed":
+            outcome = _with_credit(lab, checked, outcome, sum(mark.points for mark in marks))
     except DsvizError as error:
         outcome = unfinished(current, f"{error}.")
     used = {base.__name__ for cls in checked.classes.values() for base in cls.__mro__}
@@ -178,8 +178,8 @@ def _checked(
     return outcome._replace(sentences=sentences), marks
 
 
-def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome) -> Outcome:
-    """Add the points that a grade would give for the steps that are finished."""
+def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome, earned: int) -> Outcome:
+    """Add the points that a grade would give for the finished steps, if that is more."""
     runs, author = Runs(), Reporter({})
 
     def run(check: Check) -> Mark:
@@ -191,14 +191,18 @@ def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome) -> Outcome:
         except DsvizError:
             return check.failed("")
 
-    points, note = step_credit(lab, run)
-    return outcome._replace(sentences=(*outcome.sentences, f"{note}.")) if points else outcome
+    _, note = step_credit(lab, earned, run)
+    return outcome._replace(sentences=(*outcome.sentences, f"{note}.")) if note else outcome
+
+
+def _is_final(lab: Lab, checked: CheckedCode) -> bool:
+    return not set(guide_of(lab).finished).isdisjoint(checked.names)
 
 
 def _progress(lab: Lab, step: Step | None, checked: CheckedCode, passed: bool) -> str:
     """Save whether a step passes, and return the name of what the verdict decides, or ""."""
     if step is None:
-        return f"{lab.slug}/lab/all" if set(guide_of(lab).finished) & {*checked.names} else ""
+        return f"{lab.slug}/lab/all" if _is_final(lab, checked) else ""
     if step not in guide_of(lab).steps:
         return ""
     key = progress_key(lab.slug, step)

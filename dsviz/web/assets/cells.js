@@ -123,7 +123,7 @@ export async function reveal(cell) {
 }
 
 // The verdicts that come with a lesson are for its original code.
-for (const cell of allCells().filter((one) => one.querySelector(".ds-exercise"))) noteVerdict(cell, codeOf(originalOf))(judgedBy(cell));
+for (const cell of allCells().filter((one) => /^your_turn\(/m.test(originalOf(one)))) noteVerdict(cell, codeOf(originalOf))(judgedBy(cell));
 addEventListener("drafts-kept", reviewVerdicts);
 
 listen(({ errorLines }) => {
