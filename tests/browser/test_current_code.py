@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from browser_support import CELL
 from exercises_support import edited, printed_solution
 from notebook_tab import expect
 from screen_support import LAB, shipped
@@ -156,8 +157,7 @@ def test_the_last_place_may_be_a_plain_cell(tab):
 
 @pytest.mark.parametrize("ticked", [False, True])
 def test_a_partition_needs_two_sides(tab, ticked):
-    code = "from dsviz import *\nfrom dsviz.concepts.quorum import cluster, system\n"
-    notebook = tab({"run": f"{code}Player(cluster.racing_reads(system.Coordinator()))"})
+    notebook = tab({"run": CELL})
     notebook.run("run")
     cell = notebook.cell("run")
     cell.locator(".ds-player").evaluate("root => root.player.menu.forGroup([], {x: 9, y: 9})")
