@@ -23,7 +23,7 @@ from dsviz.trace import Message
 #: What a graded cell finds without importing it; ``from dsviz import Node`` works as well.
 GIVEN = {"Node": Node, "Message": Message, "DsvizError": DsvizError, "DiskError": DiskError}
 
-#: Where `executed` keeps the first error of each cell, by the cell's file name.
+#: Where `executed` keeps the errors of the statements that failed.
 FAILED = "__failed__"
 MODULE = "submission"
 
@@ -76,14 +76,14 @@ def executed(codes: list[CodeType], **names: Any) -> dict[str, Any]:
         try:
             if not code.co_flags & CO_COROUTINE:  # nothing is waited for here
                 exec(code, namespace)
-        except Exception as error:
-            namespace.setdefault(FAILED, {}).setdefault(code.co_filename, error)
+        except (Exception, SystemExit) as error:
+            namespace.setdefault(FAILED, []).append(error)
     return namespace
 
 
-def first_error(namespace: Mapping[str, Any]) -> Exception | None:
+def first_error(namespace: Mapping[str, Any]) -> BaseException | None:
     """Return the error that most likely explains why `executed` has not defined a class."""
-    return next(iter(namespace.get(FAILED, {}).values()), None)
+    return next(iter(namespace.get(FAILED, ())), None)
 
 
 def _shown_nowhere(*things: Any, **options: Any) -> None:

@@ -15,23 +15,24 @@ from dsviz._cells.magics import python_of
 from dsviz._cells.statements import statements
 from dsviz.check._goals import HandlerRaised, NotYet
 from dsviz.check._result import Result
+from dsviz.check.exceptions import NAME as NO_ERRORS
 from dsviz.check.random_search.found import runs_of
 from dsviz.check.shared_state import REAL, SharedState
 from dsviz.errors import DsvizError
 from dsviz.lesson._exercise_verdict import ExerciseVerdict
-from dsviz.lesson._learners_code import Answer, FunctionWatchdog, Printed
+from dsviz.lesson._learners_code import Answer, FunctionWatchdog, Printed, any_reply
 from dsviz.sim._watchdog import StuckHandlerError
 from dsviz.sim.slot import explained
 
 _PACKAGE = Path(__file__).parents[1]
-_PRIVATE_CLASS = re.compile(r"\b_[A-Z][a-z]\w*(?= has no )")
+_PRIVATE_CLASS = re.compile(r"\b_[A-Z][a-z]\w*(\.(?=\w+\(\))|(?= has no ))")
 
 
 def verdict_on(lesson: str, *parts: Any, then: Callable[[], Any] | None = None) -> ExerciseVerdict:
     """Return "Solved" or "Not yet" with a reason, and what of `then`'s results agrees with that."""
     goal, answer, printed = _goal_of(lesson), Answer(parts), Printed()
     shared = SharedState(answer.classes)
-    with redirect_stdout(printed), redirect_stderr(printed):
+    with redirect_stdout(printed), redirect_stderr(printed), any_reply():
         try:
             verdict = _judged(goal, parts, answer)
             if warning := shared.warning(REAL):
@@ -65,12 +66,18 @@ def _judged(goal: Callable[..., str], parts: Sequence[Any], answer: Answer) -> E
 
 def _with_figure(verdict: ExerciseVerdict, then: Callable[[], Any]) -> ExerciseVerdict:
     """Only a search that has found a violation is known to agree with "Not yet"."""
-    made = then()
-    results = list(made) if isinstance(made, Iterator) else [made]
+    try:
+        made = then()
+        results = list(made) if isinstance(made, Iterator) else [made]
+    except Exception:
+        if verdict.is_solved:
+            raise
+        return verdict  # which says better what is wrong with the answer
     for one in results:
         if isinstance(one, Result) and one.verdict.status == "violated":
             reason = one.verdict.sentence if verdict.is_solved else verdict.reason
-            return ExerciseVerdict(False, reason, str(one))
+            is_crash = one.verdict.check == NO_ERRORS  # in a line that may not be the learner's
+            return ExerciseVerdict(False, reason, "" if is_crash else str(one))
     lines = filter(None, map(_as_figure, results)) if verdict.is_solved else ()
     return replace(verdict, figure="\n".join(lines))
 
@@ -94,7 +101,7 @@ def _raised(error: Exception, answer: Answer) -> str:
     if isinstance(error, StuckHandlerError):
         return f"Your code did not return, so it was stopped {error.place}"
     report = str(error) if isinstance(error, HandlerRaised) else explained(error)
-    *frames, said = _PRIVATE_CLASS.sub("it", report).splitlines()
+    *frames, said = _PRIVATE_CLASS.sub(lambda found: "" if found[1] else "it", report).splitlines()
     if place := answer.place_in(frames):
         return f"Your code raised an exception {place}: {said}".removesuffix(": ")
     return _missing_return(answer) or f"Your answer could not be checked: {said}"

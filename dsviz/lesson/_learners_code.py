@@ -23,7 +23,7 @@ from dsviz.sim._watchdog import Watchdog
 from dsviz.sim.node import Node
 
 _PACKAGE = Path(__file__).parents[1]
-_FRAME = re.compile(r"in \S+, line (\d+): (.*)")
+_FRAME = re.compile(r"in \w+, line (\d+): (.*)")
 MOST_PRINTED_LINES, MOST_PRINTED = 10, 2000  # that are shown; the second is in characters
 
 
@@ -52,6 +52,16 @@ class FunctionWatchdog(Watchdog):
     def _is_ours(self, frame: FrameType) -> bool:
         file = frame.f_code.co_filename
         return Path(file).is_relative_to(_PACKAGE) or is_runtime(file) or _is_library(file)
+
+
+@contextmanager
+def any_reply() -> Iterator[None]:
+    """Let nodes ignore the replies that they do not know. An exercise's text leaves those open."""
+    Node._ignores_other_replies = True
+    try:
+        yield
+    finally:
+        Node._ignores_other_replies = False
 
 
 class Answer:

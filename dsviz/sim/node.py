@@ -39,7 +39,7 @@ class Node:
     #: Attributes the pictures label the node with.
     shows: ClassVar[tuple[str, ...]] = ()
 
-    _ignores_other_kinds: ClassVar[bool] = False  # of message, for which it has no handler
+    _ignores_other_replies: ClassVar[bool] = False  # for which it has no handler
 
     #: How many ms handling a message or a timer takes: a number, or a `Latency` to draw from.
     #: Meanwhile what arrives waits in a queue.

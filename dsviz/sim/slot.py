@@ -217,7 +217,7 @@ class Handlers(dict):
 
     def __missing__(self, kind: str) -> Callable[[Message], None]:
         def refuse(message: Message) -> None:
-            if self._slot.template._ignores_other_kinds:
+            if message.re is not None and self._slot.template._ignores_other_replies:
                 return
             raise DsvizError(
                 f"{self._slot.name} got a message of kind {kind!r} but "

@@ -81,6 +81,20 @@ def test_every_verdict_is_marked_after_an_edit_also_when_reopened_or_untrusted(t
     expect_marks()
 
 
+def test_a_verdict_is_marked_when_the_grader_would_take_other_code(tab):
+    lab, answers = solved(tab, LAB)
+    lab.edit("reply", answers["reply"].replace("+=", "="))
+    lab.edit("finish", answers["reply"])  # a second answer to that step
+    lab.edit("playground", 'shown = check(BasicServer, lab="00-your-first-node", step="reply")')
+    lab.run("reply", "playground", "finish", "playground")
+    check = lab.cell("playground")
+    expect(check).to_contain_text("Step 1 of 8 passed")
+    expect(check).not_to_contain_text(EARLIER)
+    lab.run("reply", "check-deduplicate")
+    expect(lab.cell("check-deduplicate")).to_contain_text("Step 4 of 8 passed")
+    expect(lab.cell("playground")).to_contain_text(EARLIER)
+
+
 def test_a_check_in_an_untrusted_lab_runs_no_cell_that_the_learner_has_not(tab):
     notebook = shipped(f"labs/{LAB}")
     answers = {cell.id: cell for cell in shipped(f"solutions/{LAB}").cells}

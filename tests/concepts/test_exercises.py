@@ -7,7 +7,7 @@ from exercises_support import EXERCISES, edited, output_of, printed_solution, st
 from labtools import ROOT
 from small_bank import store
 
-from dsviz import DsvizError, hunt
+from dsviz import DsvizError, Node, hunt
 from dsviz.lesson import your_turn
 from dsviz.lesson._exercise_verdict import ExerciseVerdict
 from dsviz.sim.faults import Crash
@@ -150,7 +150,29 @@ def test_a_verdict_shows_what_was_printed_as_text():
 
 def test_an_answer_of_the_wrong_type_is_not_solved(capsys):
     your_turn("21-time-and-order", [1, 2, 3])
+    assert capsys.readouterr().out.startswith("Not yet. Keep the dictionary and its keys")
+    your_turn("04-quorum", [1, 2, 3])
     assert capsys.readouterr().out.startswith("Not yet. Your answer could not be checked: ")
+
+
+@pytest.mark.parametrize(
+    ("lesson", "code", "said"),
+    [
+        ("08-leader-follower-replication", "return max(lsns.values())", "not a follower's id."),
+        ("15-offset-management", "return [min(self.finished)]", "which is not an offset."),
+        ("05-idempotence", "if self.disk.read():", "TypeError: read() missing 1 required"),
+    ],
+)
+def test_a_slip_gets_one_message_about_the_learners_own_code(lesson, code, said):
+    [line] = output_of(lesson, edited(lesson, code), whole=True).splitlines()
+    assert said in line
+
+
+def test_only_an_exercise_lets_nodes_ignore_a_reply():
+    lesson, code = "16-consumer-groups", printed_solution("16-consumer-groups")
+    plain, replying = (edited(lesson, one) for one in (code, f'{code}\nself.reply(msg, "ok")'))
+    assert output_of(lesson, replying, whole=True) == output_of(lesson, plain, whole=True)
+    assert not Node._ignores_other_replies
 
 
 @pytest.mark.parametrize("lesson", ["02-checkpointing", "quorum", "04-../quorum", None])

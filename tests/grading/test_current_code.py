@@ -153,6 +153,9 @@ def test_after_random_edits_no_unmarked_verdict_disagrees_with_the_grader(
         ("new", "class BasicServer(ServerBase): pass", True),
         ("new", "if True:\n    BasicServer.on_add = None", True),
         ("new", "from mine import *", True),
+        ("snapshot", "class Server(ReportingServer): pass\nServerBase = 0", True),
+        ("snapshot", "while True: pass", True),
+        ("new", "print(len([]))\nx = BasicServer()", False),
         ("send", "class BasicCl", False),
         ("deduplicate", "class IdempotentServer(BasicServer):\n    other = BasicServer", False),
         ("new", "lab.playground(BasicServer)\nprint(BasicServer)", False),
@@ -186,6 +189,38 @@ def test_a_class_that_only_the_kernel_still_has_is_not_checked(opened, old, new,
     assert answer(f"{FIRST}/lab/crash") is False
     waiting = page.shell.run_cell("lab.search(Server, Client)").result
     assert waiting.outcome.status == "unfinished"
+
+
+def test_an_indented_first_line_is_an_edit(are_old):
+    then, now = ([{"id": "a", "source": f"{start}class A: pass"}] for start in ("\n", "    "))
+    judged = {"cells": ["a"], "names": ["A"]}
+    same = [{"id": "a", "source": "class A: pass \n"}]
+    assert are_old([[then, judged, now], [then, judged, same]]) == [True, False]
+
+
+@pytest.mark.parametrize(
+    ("statement", "status"), [("raise SystemExit", "passed"), ("while True: pass", "unfinished")]
+)
+def test_a_later_cell_cannot_keep_a_check_from_answering(opened, monkeypatch, statement, status):
+    monkeypatch.setenv("DSVIZ_HANDLER_SECONDS", "0.5")
+    page = opened(FIRST)
+    page["snapshot"]["source"] += f"\n{statement}"
+    assert page.run("check-reply").outcome.status == status
+
+
+def test_an_unrelated_error_is_not_blamed_for_a_renamed_class(opened):
+    page = opened(FIRST)
+    page["reply"]["source"] = "print(lab)\nclass Mine(ServerBase): pass"
+    assert page.run("check-reply").outcome.sentences[0].startswith("No cell defines")
+
+
+def test_no_points_are_promised_for_steps_that_share_state(opened):
+    page = opened(FIRST)
+    page["reply"]["source"] += "\n        SEEN.append(1)\nSEEN = []"
+    page["snapshot"]["source"] = ""
+    said = " ".join(page.run("check-all").outcome.sentences)
+    assert "`SEEN`" in said
+    assert "earns" not in said
 
 
 def test_cells_that_a_file_has_put_into_a_request_are_not_run(opened):

@@ -7,7 +7,7 @@ from dsviz.concepts.consumer_groups import cluster
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
-from dsviz.trace import Trace
+from dsviz.trace import Message, Trace
 
 #: Writer, partition, offset, and a generation that says nothing about which write is newer.
 _WRITES = (
@@ -29,8 +29,6 @@ _EVERY_MS = 20
 class _Biller(Node):
     """Sends its own of the `_WRITES`, each at its turn."""
 
-    _ignores_other_kinds = True  # the exercise leaves the replies open
-
     def on_start(self) -> None:
         for turn, write in enumerate(_WRITES):
             if write[0] == self.name:
@@ -39,6 +37,9 @@ class _Biller(Node):
     def on_timer_write(self, turn: int) -> None:
         _, partition, offset, generation = _WRITES[turn]
         self.send("db", "write", partition=partition, offset=offset, generation=generation)
+
+    def on_rejected(self, msg: Message) -> None:
+        """Ignore it, as the lesson's consumers do."""
 
 
 def goal(database: type[cluster.Database]) -> str:

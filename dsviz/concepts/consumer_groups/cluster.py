@@ -119,8 +119,6 @@ class ConsumerProcess(Node):
     def on_rejected(self, msg: Message) -> None:
         """Ignore a rejected commit or write, because the next heartbeat will explain it."""
 
-    on_fail = on_rejected
-
     def data_views(self) -> list[View]:
         views: list[View] = [pictures.owner(self.name, self.owned)]
         if self.shows_batch:

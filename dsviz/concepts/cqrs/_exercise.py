@@ -14,7 +14,8 @@ from dsviz.sim.values import plain_number
 def goal(rate: Any, service: Node, read_model: Node) -> str:
     """No lookup misses at this rate, and one does at the next."""
     is_whole = isinstance(plain_number(rate), int | float) and rate >= 1 and rate % 1 == 0
-    require(is_whole, f"The rate must be a whole number of events per second, not {rate!r}.")
+    reason = f"The rate must be a whole number of events per second, from 1 up, not {rate!r}."
+    require(is_whole, reason)
 
     def missed(rate: float) -> int:
         scenario = replace(demos.long_import(service, read_model, rate), checks=())

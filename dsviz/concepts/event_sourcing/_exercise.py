@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from dsviz.check._goals import extra_test, require, run, safe_runs, succeeded
 from dsviz.concepts.event_sourcing import demos, system
-from dsviz.sim.node import Node
+from dsviz.sim.node import Node, Op
 
 
 def goal(handler: Node) -> str:
@@ -21,6 +21,11 @@ def goal(handler: Node) -> str:
             done, affordable = succeeded(trace, "withdraw"), 100 // amount
             if count < 5:  # more could run into the lesson's limit on conflicts
                 require(done == affordable, f"The bank accepts {done} instead of {affordable}.")
+    with extra_test("one customer withdraws 100 from 100, and another 1 at the same time"):
+        work = [Op("deposit", "a", 100, "h1", 10), Op("withdraw", "a", 100, "h1", 100)]
+        for at in (100, 100.5):
+            small = Op("withdraw", "a", 1, "h2", at)
+            run(bank._scenario("withdrawals", [*work, small], 300, h1=handler, h2=handler))
     for amount in (10, 60, 500):
         with extra_test(f"four customers each deposit {amount} at the same time"):
             work = [replace(op, value=amount) for op in demos._deposits(4, 0)]

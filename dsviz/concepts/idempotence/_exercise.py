@@ -44,9 +44,10 @@ def goal(server: Node) -> str:
     """The payment is made once and confirmed, with two commits."""
     payment = demos.one_payment(system.Customer(), server)
     safe_runs(payment, range(50), _CRASHES)
+    patient = replace(payment, duration=2 * payment.duration)  # a server may refuse a retry
     for what_happens, faults in _CASES.items():
         with extra_test(what_happens):
-            is_paid = run(payment.branch(*faults)).shown("customer", "status")[-1][1] == "paid"
+            is_paid = run(patient.branch(*faults)).shown("customer", "status")[-1][1] == "paid"
             require(is_paid, "The customer keeps retrying, and never gets a confirmation.")
     twice = replace(payment.with_nodes(customer=_PaysTwice()), checks=())
     with extra_test("the server crashes during a second payment, which has a new key"):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from numbers import Real
 
 from dsviz.check._goals import extra_test, require, run
 from dsviz.concepts.rate_limiting import checks, demos, system
@@ -11,6 +12,8 @@ from dsviz.sim.node import Node
 
 def goal(backend: Node) -> str:
     """More than 95% of the requests succeed after the stall, and a full queue drains in time."""
+    limit = getattr(backend, "max_queue", 0)
+    require(isinstance(limit, Real), f"`max_queue` must be a number, not {limit!r}.")
     trace = run(replace(demos.stall(system.Gateway(), backend, until=12_000), checks=()))
     share = checks.succeeded(trace, "users", 6000)
     later = [op.status for op in trace.history() if (op.call_ms or 0) >= 6000 and op.return_ms]

@@ -17,7 +17,8 @@ def goal(booking: cluster.Session) -> str:
         # The further turns let a longer transaction finish.
         scenario = demos.interleave(system.RepeatableRead(), {}, booking, booking, order + "AB" * 4)
         history = transactions(run(replace(scenario, checks=())))
-        booked = [keys for txn in history if txn.committed and (keys := _bookings(txn))]
+        own = {f"booking/{txn.name}" for txn in history}
+        booked = [keys for txn in history if txn.committed and (keys := _bookings(txn, own))]
         bookings.append(len(booked))
         rows.append(sorted(set().union(*booked)))
     twice, never = sum(count > 1 for count in bookings), bookings.count(0)
@@ -30,8 +31,7 @@ def goal(booking: cluster.Session) -> str:
     return "Every interleaving books the room exactly once."
 
 
-def _bookings(txn: Transaction) -> set[str]:
+def _bookings(txn: Transaction, own: set[str]) -> set[str]:
     """Return the rows in which it books the room, and not those that only serve as a lock."""
-    own = {f"booking/{txn.name}"}
     rows = ((key, value) for key, value in txn.writes.items() if key.startswith("booking/"))
     return {key for key, value in rows if key in own or value == "9:00"}

@@ -31,6 +31,10 @@ def goal(database: Any) -> str:
             for seed in range(20):
                 require(not _refuses(torn.run(seed)), "The database refuses that torn log.")
                 run(torn, seed)
+    rots = [BitRot("db", "wal 1", at=130, record=record, byte=27) for record in (0, 4)]
+    with extra_test("the first of five records is corrupt, and the last one is damaged too"):
+        faults = [*rots, *demos._outage(140)]
+        _require_refusal(demos._bank("A corrupt log", database, _TRANSFERS, faults))
     return "The database refuses a corrupt log, and starts with a torn one."
 
 

@@ -27,5 +27,9 @@ def goal(booking: saga.BaseBooking) -> str:
             require("ada" in saga.final(trace, "psp", "refunded"), "Ada never gets her money back.")
             require("bob" in saga.final(trace, "shop", "confirmed"), "Bob loses his seat.")
             run(sale.branch(*faults))
+    with extra_test("the network drops all refund requests for 10 seconds"):
+        long = replace(sale, checks=(), duration=sale.duration + 10_000)
+        trace = run(long.branch(Cut("shop", "psp", at=190, duration=10_000)))
+        require("ada" in saga.final(trace, "psp", "refunded"), "Ada never gets her money back.")
     safe_runs(sale, range(50), saga.CRASHES)
     return "Ada is refunded after a crash, and even if the request is lost again."

@@ -8,12 +8,14 @@ from __future__ import annotations
 import builtins
 import io
 import sys
+import traceback
 from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import redirect_stdout
 from types import CodeType, SimpleNamespace
 from typing import Any
 
 from dsviz._cells.judged import dependencies
+from dsviz._cells.statements import statements
 from dsviz.grading._in_kernel.step_classes import (
     Cells,
     defining_cells,
@@ -21,10 +23,11 @@ from dsviz.grading._in_kernel.step_classes import (
     named,
     with_lab_names,
 )
-from dsviz.grading._notebook.check_records import output_metadata
+from dsviz.grading._notebook.check_records import chosen_cells, output_metadata
 from dsviz.grading.lab import Lab
 from dsviz.grading.source import FAILED, GIVEN, MODULE, compiled, executed
 from dsviz.grading.submission import answers, grade_id, source_of, submitted
+from dsviz.sim._watchdog import StuckHandlerError, Watchdog
 from dsviz.sim.node import Node
 
 
@@ -53,6 +56,7 @@ class CheckedCode:
         self.cells = [*cells, record] if cells else defining_cells(lab, held.values())
         self.submission = submitted({"cells": [dict(cell) for cell in self.cells]}, lab)
         self.code = self.submission.code()
+        self.endless = ""  # the place at which a cell does not end
         self._namespace: dict[str, Any] = self._executed(on_compile) if cells and held else held
         known = {*lab.classes, *(name for check in lab.checks for name in check.needs)}
         found = {name: cls for name, cls in held.items() if name not in known} | self.defined(held)
@@ -79,13 +83,25 @@ class CheckedCode:
         for code in codes:
             if on_compile is not None:
                 on_compile(code)
-        with redirect_stdout(io.StringIO()):  # the cells have printed that when they ran
-            return executed(codes, __builtins__=vars(builtins) | {"__import__": _import})
+        try:
+            # The cells have printed their text when they ran.
+            with redirect_stdout(io.StringIO()), Watchdog(executed.__code__.co_filename):
+                return executed(codes, __builtins__=vars(builtins) | {"__import__": _import})
+        except StuckHandlerError as error:
+            self.endless = error.place
+            return {}
 
-    def error_of(self, name: str) -> Exception | None:
-        """Return the first error in the cell that should define a class."""
-        errors: dict[str, Exception] = self._namespace.get(FAILED, {})
-        return errors.get(f"<cell {self._lab.classes.get(name)}>")
+    def error_of(self, name: str) -> tuple[BaseException, int] | None:
+        """Return the error that has kept a class from being defined, with its line."""
+        errors = [(one, *_place_of(one)) for one in self._namespace.get(FAILED, ())]
+        for cell, source in self.code.items():
+            own = [(error, line) for error, file, line in errors if file == f"<cell {cell}>"]
+            lines = {n + 1 for one in statements(source) if name in one.binds for n in one.lines}
+            if any(line in lines for _, line in own):  # a failed import is the likelier cause
+                return next(o for o in own if o[1] in lines or isinstance(o[0], ImportError))
+            if own and isinstance(own[0][0], SyntaxError) and cell == self._lab.classes.get(name):
+                return own[0][0], own[0][0].lineno or 1
+        return None
 
     def arguments(self) -> tuple[Any, ...]:
         """Return the check's arguments from the cells. Raises DsvizError for unreadable answers."""
@@ -105,7 +121,7 @@ class CheckedCode:
 
 
 def judged(lab: Lab, cells: Cells, names: Collection[str]) -> dict[str, Any]:
-    """Return the cells that these names depend on, and the names that no other may touch."""
+    """Return the cells that these names need, all the names, and the cell that defines each."""
     code = [dict(one) for one in cells if one.get("cell_type") == "code" and "id" in one]
     sources: dict[str, str] = {}
     for cell in code:  # JupyterLab can give a copy the id of its original
@@ -114,7 +130,13 @@ def judged(lab: Lab, cells: Cells, names: Collection[str]) -> dict[str, Any]:
     places = {**lab.classes, **{one.variable: one.cell for one in lab.questions}}
     homes = {places[name] for name in wanted & places.keys()}
     ids |= {str(cell["id"]) for cell in code if grade_id(cell, homes)}
-    return {"cells": sorted(ids), "names": sorted(wanted - vars(builtins).keys())}
+    chosen = {name: id for name, id in chosen_cells(cells).items() if name in wanted}
+    return {"cells": sorted(ids), "names": sorted(wanted), "chosen": chosen}
+
+
+def _place_of(error: BaseException) -> tuple[str, int]:
+    frame = traceback.extract_tb(error.__traceback__)[1]  # the first is that of `executed`
+    return frame.filename, frame.lineno or 1
 
 
 def _import(

@@ -102,6 +102,13 @@ def _entry(data: Any) -> Entry | None:
     return None
 
 
+def chosen_cells(cells: Iterable[Mapping[str, Any]]) -> dict[str, str]:
+    """Return the id of the cell that defines each name, according to the latest record of it."""
+    records = (one for cell in cells for one in _records_in(cell.get("outputs")))
+    entries = (entry for one in sorted(records, key=lambda one: one.time) for entry in one.cells)
+    return {name: entry.id for entry in entries for name in entry.defines}
+
+
 def checked_cells(cells: Sequence[Cell]) -> dict[str, list[int]]:
     """Return the positions of the cells that made each name, in the order in which they ran.
 

@@ -106,7 +106,7 @@ def loaded(cells: dict[str, str], codes: list | None) -> Loaded:
 def described(process: NodeProcess, names: list[str]) -> dict[str, Any]:
     """Describe classes; of one that is not there, say what failed when the cells were executed."""
     error = first_error(process.namespace)
-    if isinstance(error, Exception) and any(name not in process.namespace for name in names):
+    if isinstance(error, BaseException) and any(name not in process.namespace for name in names):
         return {"failed": why_not_loaded(error)}
     return {"classes": process.describe(names)}
 

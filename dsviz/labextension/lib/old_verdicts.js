@@ -4,11 +4,12 @@
 
 const DEFINITION = /^(?:class|(?:async +)?def) +(\w+).*(?:\n(?:[ \t#].*)?)*/gm;
 const HARMLESS = /^(?:check|print|lab\.\w+)\(.*|^\s*#.*/gm;
+const AFFECTS_ALL = /\bimport +\*|^while\b/m;
 
 /** FNV-1a. The browser's own hashes are missing on a page that is served without HTTPS. */
 function hash(source) {
   let value = 0x811c9dc5;
-  for (const letter of source.trim()) value = Math.imul(value ^ letter.codePointAt(0), 0x01000193);
+  for (const letter of source.replace(/^\s*\n/, "").trimEnd()) value = Math.imul(value ^ letter.codePointAt(0), 0x01000193);
   return (value >>> 0).toString(16);
 }
 
@@ -22,7 +23,8 @@ export function noteOf(cells) {
 /** Whether running a cell could define or modify one of these names. When in doubt, it could. */
 function mayAffect(source, names) {
   const outside = source.replace(DEFINITION, "$1\n").replace(HARMLESS, "");
-  return (outside.match(/(?<![.\w])\w+/g) ?? []).some((word) => names.includes(word)) || (names.length > 0 && /\bimport +\*/.test(outside));
+  const words = outside.match(/(?<![.\w])\w+\b(?!\()/g) ?? []; // except for those that it only calls
+  return words.some((word) => names.includes(word)) || (names.length > 0 && AFFECTS_ALL.test(outside));
 }
 
 /** Return a function that tells whether a verdict is for other code than these cells have. */

@@ -55,7 +55,7 @@ export class Runner {
   /** Note the code that a cell's verdict will be for, and return what its request has to carry. */
   describe(cell) {
     const { panel: { model, sessionContext }, runs } = this.#view;
-    noteVerdict(model, cell.model, runs);
+    noteVerdict(model, cell.model, runs, this.#state.noteOfFile);
     if (!isLab(model)) return {};
     // A check runs these cells. Of an untrusted file, only those that the learner has chosen to run.
     const mayRun = (one) => this.#state.isFileTrusted || one === cell.model || runs.hasRun(one) || one.executionState === "running";

@@ -2,12 +2,11 @@
 
 import { codeCells, isOurs, sourceOf } from "./cells.js";
 import { ConflictError, serializeSaves } from "./internals.js";
-import { BOOKMARK } from "./verdicts.js";
+import { BOOKMARK, GRADES, noteOfPage } from "./verdicts.js";
 
 const WIDGET_STATE = "application/vnd.jupyter.widget-state+json";
 const REFERENCE = /"(?:model_id":"|IPY_MODEL_|anywidget:)([\w-]+)"/g;
 const SHOWS_PROGRESS = /^dsviz\.(widgets\.kit\.(?!settings|phases)|practice\.|oncall\._pager)/;
-const GRADES = /^\s*[%!].*\bdsviz grade\b/m;
 const TRACKED = "_dsviz_tracked"; // marks a state whose every change was saved
 const SAVE_DELAY_MS = 1000;
 const TYPING_PAUSE_MS = 3000;
@@ -59,14 +58,24 @@ export class SavedState {
   /** Whether the file was trusted when it was opened, or the learner has trusted it since. */
   isFileTrusted = false;
 
+  /** Which code the file has, as in old_verdicts.js. A shared notebook's server saves unnoticed. */
+  noteOfFile;
+
   constructor(context, app) {
     this.#context = context;
     this.#app = app;
     this.#saveQuietly = serializeSaves(context);
     for (const signal of [context.fileChanged, context.disposed]) signal.connect(() => this.#dismissNotice());
-    context.ready.then(() => this.noteTrust());
+    const noteNow = () => (context.model.collaborative ? undefined : noteOfPage(context.model));
+    let saving;
+    context.ready.then(() => {
+      this.noteTrust();
+      this.noteOfFile = noteNow();
+    });
     context.saveState.connect((_, stage) => {
+      if (stage === "completed") this.noteOfFile = saving;
       if (stage !== "started") return;
+      saving = noteNow();
       clearTimeout(this.#saveTimer);
       // The widget manager writes its state in response to this same signal.
       this.#isWriting = true;

@@ -39,6 +39,7 @@ from dsviz.lesson._lab._wording import (
     with_replacements,
 )
 from dsviz.narration import Stop
+from dsviz.sim._watchdog import StuckHandlerError
 from dsviz.sim.node import Node
 from dsviz.trace import Trace
 from dsviz.widgets.kit._check_result import CheckResult, Diagnosis, Help, Outcome
@@ -181,6 +182,7 @@ def _checked(
 def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome, earned: int) -> Outcome:
     """Add the points that a grade would give for the finished steps, if that is more."""
     runs, author = Runs(), Reporter({})
+    shared = SharedState(checked.defined(lab.classes).values())
 
     def run(check: Check) -> Mark:
         classes = checked.defined(check.needs)
@@ -188,11 +190,19 @@ def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome, earned: int) 
             return check.failed("")
         try:
             return run_check(lab, check, classes, False, runs=runs, author=author, explain=False)
+        except StuckHandlerError:  # each later step would wait for the same loop
+            raise
         except DsvizError:
             return check.failed("")
 
-    _, note = step_credit(lab, earned, run)
-    return outcome._replace(sentences=(*outcome.sentences, f"{note}.")) if note else outcome
+    try:
+        _, note = step_credit(lab, earned, run)
+    except StuckHandlerError as error:
+        note = "" if error.place in " ".join(outcome.sentences) else str(error)
+    else:  # only the grader can tell which steps pass without their shared state
+        note = note and (shared.warning() or note).removesuffix(".")
+    is_new = note and f"{note}." not in outcome.sentences
+    return outcome._replace(sentences=(*outcome.sentences, f"{note}.")) if is_new else outcome
 
 
 def _is_final(lab: Lab, checked: CheckedCode) -> bool:

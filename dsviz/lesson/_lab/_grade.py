@@ -25,4 +25,5 @@ def grade_of(path: Path, progress: Callable[[int, int], None]) -> Grade:
         [table(result.marks), *(fill(f"Note: {note}", WIDTH) for note in result.notes)]
     )
     names = [*lab.classes, *(one.variable for one in lab.questions)]
-    return Grade("passed" if result.passed else "failed", title, report, judged(lab, cells, names))
+    about = judged(lab, cells, names) | {"passed": result.passed}
+    return Grade("passed" if result.passed else "failed", title, report, about)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-import traceback
 from collections.abc import Sequence
 
 from dsviz.content._steps import Step, is_problem
@@ -33,6 +32,9 @@ def not_ready(lab: Lab, step: Step | None, checked: CheckedCode) -> Outcome | No
         its = guide.step_of(cls)
         return f" in step {its.number}" if its and its != step and not is_problem(lab.slug) else ""
 
+    if checked.endless:
+        place = checked.endless.removeprefix("in <module>, ")
+        return unfinished(step, f"A cell does not end, so nothing was checked ({place}).")
     if name := checked.missing:
         return unfinished(step, *_why_undefined(f"`{name}`{where(name)}", checked.error_of(name)))
     if is_problem(lab.slug) and not any(map(has_methods, classes.values())) and classes:
@@ -46,16 +48,13 @@ def not_ready(lab: Lab, step: Step | None, checked: CheckedCode) -> Outcome | No
     return None
 
 
-def _why_undefined(what: str, error: Exception | None) -> tuple[str, str]:
-    again = "Fix that line, and run that cell again before this one."
+def _why_undefined(what: str, cause: tuple[BaseException, int] | None) -> tuple[str, str]:
+    if cause is None:
+        rename = "The grader finds a class by its name, so write it under that one."
+        return f"No cell defines the class {what}.", rename
+    (error, line), again = cause, "Fix that line, and run this cell again."
     if isinstance(error, SyntaxError):
-        return f"The cell with {what} has a syntax error in line {error.lineno}.", again
-    if error is None:
-        return (
-            f"No cell defines the class {what}.",
-            "The grader finds a class by its name, so write it under that one.",
-        )
-    line = traceback.extract_tb(error.__traceback__)[1].lineno
+        return f"The cell with {what} has a syntax error in line {line}.", again
     return f"The class {what} cannot be defined: line {line} raises {in_words(error)}.", again
 
 

@@ -15,6 +15,8 @@ MOST_QUESTIONS = 5
 MOST_CHARACTERS = 10_000  # in one part of a sketch
 SKETCH_PARTS = {"api": "The API", "data": "The data model", "path": "The path of one request"}
 
+Versions = Mapping[str, Sequence[str]]
+
 
 class _Stage(Kit):
     _esm = script("lab_text", "design")
@@ -77,8 +79,8 @@ class Sketch(_Stage):
         saved = answer(f"{self._slug}/sketch/{part}")
         return saved if isinstance(saved, str) else ""
 
-    def save(self, texts: Mapping[str, str], before: Mapping[str, str] | None = None) -> None:
-        """Save the parts that have changed. `before` has the texts that the edits began from.
+    def save(self, texts: Mapping[str, str], own: Versions | None = None) -> None:
+        """Save the parts that have changed. `own` has the versions that the sender knows of each.
 
         If another tab or kernel has saved a part since, both versions are kept.
         """
@@ -86,7 +88,7 @@ class Sketch(_Stage):
         for part, title in SKETCH_PARTS.items():
             saved = self._text(part)
             text = str(texts.get(part, saved))
-            if saved != (before or {}).get(part, saved) and saved not in text:
+            if saved not in (own or {}).get(part, [saved]) and saved not in text:
                 text = f"{saved}\n\n{text}"
             if len(text) > MOST_CHARACTERS:
                 too_long.append(title)
@@ -95,9 +97,9 @@ class Sketch(_Stage):
         if too_long:
             raise DsvizError(f"To save “{too_long[0]}”, cut it to {MOST_CHARACTERS:,} characters.")
 
-    def compare(self, texts: Mapping[str, str], before: Mapping[str, str] | None = None) -> None:
+    def compare(self, texts: Mapping[str, str], own: Versions | None = None) -> None:
         """Save the sketch, and show the checklist if no part is empty."""
-        self.save(texts, before)
+        self.save(texts, own)
         for part, title in SKETCH_PARTS.items():
             if not self._text(part).strip():
                 raise DsvizError(f"Write a line or two under “{title}” first.")

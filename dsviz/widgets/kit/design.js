@@ -27,17 +27,21 @@ function askStage(kit) {
 function sketchStage(kit) {
   const fields = {};
   const lists = {};
-  const known = {}; // the text that each field's edits began from
-  const edited = () => Object.keys(fields).filter((id) => fields[id].value !== known[id]);
-  const last = {}; // each part as Python last had it
-  const sent = new Set(); // texts whose echo may still come
+  const base = {}; // the saved text that each field's edits began from
+  const sent = {}; // each field's texts that Python has not confirmed yet
   let timer;
   const save = (verb) => {
     clearTimeout(timer);
-    const texts = Object.fromEntries(edited().map((id) => [id, fields[id].value]));
-    kit.send(verb, { texts, before: { ...known } });
-    Object.assign(known, texts);
-    for (const text of Object.values(texts)) sent.add(text);
+    const edited = Object.keys(fields).filter((id) => fields[id].value !== base[id] || sent[id].length);
+    const texts = Object.fromEntries(edited.map((id) => [id, fields[id].value]));
+    kit.send(verb, { texts, own: Object.fromEntries(edited.map((id) => [id, [base[id], ...sent[id]]])) });
+    for (const id of edited) sent[id] = [...sent[id].slice(-20), texts[id]];
+  };
+  const take = (id, text) => {
+    const { value } = fields[id];
+    if (sent[id].includes(text)) [base[id], sent[id]] = [text, sent[id].slice(sent[id].lastIndexOf(text) + 1)];
+    // Another tab or kernel has saved this part. What has been typed here since waits for the next save.
+    else if (text !== base[id] && (value === base[id] || text.endsWith(value))) [fields[id].value, base[id], sent[id]] = [text, text, []];
   };
   const saveSoon = () => {
     clearTimeout(timer);
@@ -46,7 +50,7 @@ function sketchStage(kit) {
   const compare = () => save("compare");
   kit.root.setAttribute("aria-label", "Your sketch");
   for (const { id, title, text } of kit.state.parts) {
-    known[id] = last[id] = text;
+    [base[id], sent[id]] = [text, []];
     fields[id] = h("textarea", { rows: 4, value: text, oninput: saveSoon, onchange: () => save("save"), "data-key": id });
     lists[id] = h("div");
     kit.root.append(h("label", { className: "dd-part" }, h("span", { className: "dk-ask", text: title }), fields[id]), lists[id]);
@@ -54,10 +58,7 @@ function sketchStage(kit) {
   kit.root.append(h("div", { className: "dk-row" }, button("Compare with a good answer", compare, { primary: true })));
   kit.update = () => {
     for (const { id, text, covers } of kit.state.parts) {
-      const isFromElsewhere = text !== last[id] && !sent.delete(text); // another tab or kernel
-      last[id] = text;
-      if (isFromElsewhere && !edited().includes(id)) fields[id].value = known[id] = text;
-      else if (kit.state.problem) known[id] = text; // it may have been too long to save
+      take(id, text);
       if (!covers.length || lists[id].hasChildNodes()) continue;
       const points = covers.map((point) => h("li", {}, ...inline(point)));
       lists[id].append(h("p", { className: "dk-soft", text: "A good answer covers:" }), h("ul", {}, ...points));

@@ -11,7 +11,7 @@ export class LearningPath {
 
   step(id) {
     const { done, address } = this.catalog.steps[id];
-    const share = done ? done.filter((name) => this.answers[name] === true).length / done.length : this.shares[address] ?? 0;
+    const share = done ? done.filter((name) => (this.answers[name] ?? false) !== false).length / done.length : this.shares[address] ?? 0;
     return { ...this.catalog.steps[id], id, share };
   }
 
