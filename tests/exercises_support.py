@@ -59,11 +59,14 @@ def output_of(lesson, source, whole=False):
 
 _PROGRAM = """
 from dsviz._cells.needs import needs
+from dsviz.lesson import _frontend
 from dsviz.web.session import Session
 
 code = {code!r}
 session = Session(code, needs(code))
+before, _frontend.display = _frontend.display, session.display
 shown = [session.run(len(code) - 1, source)[0]["text"] for source in (code[-1], {solved!r})]
+_frontend.display = before
 print({lesson!r}, *(text.partition(".")[0] for text in shown), sep=": ")
 """
 

@@ -182,4 +182,4 @@ def test_a_partition_needs_two_sides(tab, ticked):
     assert "at least one node" in boxes.first.evaluate("box => box.validationMessage")
     boxes.first.click()
     cell.locator(".ds-menu .ds-item button").first.click()
-    expect(cell.get_by_role("tab", name="what-if 1")).to_be_visible()
+    expect(cell.locator(".ds-chip")).to_contain_text("partition")

@@ -165,7 +165,9 @@ def test_a_letter_moves_to_an_option_and_enter_chooses_it(tab):
     assert learner.focus.get_attribute("data-key") == "1-2"
     expect(learner.focus).to_be_in_viewport()
     learner.press("Shift+Enter")
-    assert (learner.selected, chosen.count()) == ("end", count)
+    expect(chosen).to_have_count(count + 1)
+    learner.press("Shift+Enter")
+    assert (learner.selected, chosen.count()) == ("end", count + 1)
     assert learner.tab.js("return content.widgets.length") == len(QUIZ)
 
 
@@ -274,6 +276,9 @@ def test_keys_inside_a_widget(tab):
             learner.tab.wait_for_file(f"# {id} {selector}")
             learner.press("Shift+Enter")
             if selector == ".ds-next":  # there was one more stop
+                learner.press("Shift+Enter")
+            elif id == "quiz" and learner.selected == id:  # it chose the option of the last letter
+                expect(learner.focus).to_have_attribute("aria-pressed", "true")
                 learner.press("Shift+Enter")
             assert learner.selected == following
     assert learner.tab.js(outline) == before

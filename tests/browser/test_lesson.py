@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -20,7 +21,11 @@ def cell(name: str) -> str:
     """Return the source of the lesson's cell with this id."""
     cells = nbformat.read(LESSON, as_version=4).cells
     source = next(cell.source for cell in cells if cell.id == name)
-    return CLASSES + source if name == "missions-explore" else source
+    if name != "missions-explore":
+        return source
+    code = "\n".join(one.source for one in cells if one.cell_type == "code")
+    others = re.findall(r"(?m)^class (?:BackgroundRepair|Sloppy).*(?:\n(?: .*)?)*", code)
+    return "\n".join([CLASSES, *others, source])
 
 
 @pytest.fixture

@@ -54,9 +54,9 @@ def test_the_first_problem_is_solved_on_a_phone(chromium, tmp_path):
         lab.run("sketch")
         assert lab.cell("sketch").locator("textarea").first.input_value() == HOSTILE
         problems = lab.page.locator(".bd-docs-nav li", has_text="Design problems")
-        assert problems.locator(".done").text_content() == "2/2"
+        assert problems.locator(".done").text_content() == "1/2", "the first design is gone"
         assert checked(lab, "check-all") == "passed"
-        problems.locator(".done", has_text="✓").wait_for()
+        problems.locator(".done", has_text="✓").wait_for(state="attached")
 
 
 @pytest.mark.slow

@@ -295,7 +295,6 @@ def test_a_check_says_when_its_code_was_edited_and_runs_both(tab):
     expect(check).not_to_contain_text(note)
     learner.tab.edit("reply", right)  # as it ran before, like an undo
     learner.select("check-reply")
-    learner.press("Shift+Enter")
     expect(check.get_by_text(note)).to_be_in_viewport()
     expect(check.locator(".dk-verdict")).to_be_in_viewport()
     learner.tab.run("reply")  # the result is still the earlier one

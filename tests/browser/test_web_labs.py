@@ -423,12 +423,12 @@ def work_in(context, edition, folder):
 
 
 def answer_in(page, answers):
-    """Save all answers, as the page does when Python reports them."""
+    """Replace all answers, as the page does when Python reports such changes."""
     page.evaluate(
         """async text => {
             const { keepAnswers, loadAnswers } = await import("../../app/answers.js");
-            loadAnswers();
-            keepAnswers(text);
+            const removed = Object.keys(JSON.parse(loadAnswers())).map((name) => [name, null]);
+            keepAnswers(JSON.stringify({ ...Object.fromEntries(removed), ...JSON.parse(text) }));
         }""",
         json.dumps(answers),
     )

@@ -31,6 +31,7 @@ function inDoubt(notebook, cell, note) {
   const above = cells.slice(0, cells.indexOf(cell));
   const names = above.flatMap((one) => [...sourceOf(one).matchAll(/^class (\w+)/gm)].map((found) => found[1]));
   const below = new Set(cells.slice(above.length).map(({ id }) => id));
+  if (!above.some(({ id }) => id === "given")) below.add("given"); // the grader has its own
   return { cells: isLab(notebook) ? Object.keys(note).filter((id) => !below.has(id)) : [cell.id], names };
 }
 
