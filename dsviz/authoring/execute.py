@@ -8,6 +8,7 @@ reader needs: no widget state (it blanks static pages), no time stamps, no kerne
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -98,8 +99,6 @@ def _hide_answers(notebook: nbformat.NotebookNode) -> None:
                 output.text = _begun_empty(output.text)
             elif "text/markdown" in output.get("data", {}):
                 output.data["text/markdown"] = _begun_empty(output.data["text/markdown"])
-            elif "your_turn(" in cell.source:
-                output.data["text/plain"] = _begun_empty(output.data["text/plain"])
 
 
 def _begun_empty(text: str) -> str:
@@ -124,7 +123,8 @@ def _tidied(output: nbformat.NotebookNode) -> nbformat.NotebookNode | None:
     if view in data:
         del data[view]  # refers to a widget of a kernel that is gone
     if 'class="ds-exercise"' in data.get("text/html", ""):
-        del data["text/html"]  # other sites would take its styles away
+        # Other sites would take these away.
+        data["text/html"] = re.sub(r' (class|style)="[^"]*"', "", data["text/html"])
     output.get("metadata", {}).pop("dsviz", None)  # a check's record, which has the time
     output.get("metadata", {}).pop("dsviz_judged", None)  # its ids are those of this run
     if output.output_type == "execute_result":

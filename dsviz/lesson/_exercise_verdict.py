@@ -43,8 +43,8 @@ class ExerciseVerdict:
         details = (f'<pre style="{_PLAIN}">{escape(text)}</pre>' for text in self._details)
         # JupyterLab shows the first line of a folded output.
         return (
-            f'<div class="ds-exercise">\n<p style="{box}; margin: 0.4em 0; padding: 0.5em 0.8em">'
-            f"{title} {escape(self.reason)}</p>{''.join(details)}</div>"
+            f'<p class="ds-exercise" style="{box}; margin: 0.4em 0; padding: 0.5em 0.8em">\n'
+            f"{title} {escape(self.reason)}</p>{''.join(details)}"
         )
 
     def _repr_mimebundle_(self, **_: Any) -> tuple[dict[str, str], dict[str, Any]]:

@@ -214,6 +214,8 @@ class Lesson:
             return f'<div class="widget">{still}</div>'
         if "image/png" in data:
             return still
+        if "text/html" in data and text.startswith("Not yet. "):  # an exercise, and no widget
+            return "".join(data["text/html"])
         if "text/html" in data:
             html = "".join(data["text/html"]).removeprefix(PREDICT_FIRST).replace(RUN_TO_ANSWER, "")
             return f'<div class="widget">{html}</div>'
