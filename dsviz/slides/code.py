@@ -17,6 +17,7 @@ LINES, LINE_HEIGHT, COLUMNS = 24, 24.5, 100
 
 def core_of(source: str) -> str:
     """Return a cell that defines classes or functions up to the end of the last of them."""
+    source = re.split(r"\n+def my_(?:search|figure)\(", source)[0]  # an exercise's own run
     if not defines_code(source):
         return source
     last = [one for one in statements(source) if isinstance(one, ast.ClassDef | ast.FunctionDef)][

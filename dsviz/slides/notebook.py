@@ -125,7 +125,7 @@ class Notebook:
                 yield self._chart(name, output)
             elif "text/html" in data and self._is_lesson and _reviews(cell):
                 yield from _review("".join(data["text/html"]))
-            elif "text/html" in data:
+            elif "text/html" in data and not _is_printed(output):
                 yield from self._questions.blocks("".join(data["text/html"]), _plain(output))
             elif "text/markdown" in data:
                 yield from self._text.blocks(elements("".join(data["text/markdown"])))
@@ -205,10 +205,15 @@ def _starts_engine(cell: Cell) -> bool:
     return bool(ELSEWHERE.search(_source(cell))) and not defines_code(_source(cell))
 
 
+def _is_printed(output: Cell) -> bool:
+    """An exercise's verdict is shown as text too."""
+    return output["output_type"] == "stream" or _plain(output).startswith("Not yet. ")
+
+
 def _prints(cell: Cell) -> bool:
     """Return whether the slides of a cell begin with printed output, apart from its code."""
     first = cell.get("outputs", [])[:1]
-    return bool(first) and first[0]["output_type"] == "stream" and not _starts_engine(cell)
+    return bool(first) and _is_printed(first[0]) and not _starts_engine(cell)
 
 
 def _folded(cell: Cell, part: str) -> bool:

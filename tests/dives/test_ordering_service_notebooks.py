@@ -75,7 +75,7 @@ def test_a_lost_refund_has_to_be_retried(build):
     found = hunt(lambda seed: saga.lost_refund(unfinished()), range(50), saga.CRASHES)
     assert "ada paid but has no seat" in str(found)
     printed = solved(BUILD, "crash-fix", r"pass  # change this", build)
-    assert printed.startswith("No violation found in 50 runs")
+    assert printed.startswith("The search found no violation in 50 runs")
 
 
 def test_a_handler_that_skips_an_unknown_event_sells_a_seat_twice(build):

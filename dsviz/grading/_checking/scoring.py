@@ -17,7 +17,8 @@ def scored(
     The points of the marks add up to the grade, because nbgrader adds them up by itself.
     """
     most = passing(lab.points) - 1
-    credit, note = step_credit(lab, sum(mark.points for mark in marks), run)
+    earned, asked = sum(mark.points for mark in marks), sum(mark.max for mark in answers)
+    credit, note = step_credit(lab, earned, asked, run)
     marks, notes = _adjusted(list(marks), credit), [note] if note else []
     excess = sum(mark.points for mark in (*marks, *answers)) - most
     if excess > 0 and any(mark.breach for mark in marks):
@@ -29,14 +30,18 @@ def scored(
     return Result(lab.slug, (*marks, *answers), tuple(notes))
 
 
-def step_credit(lab: Lab, earned: int, run: Callable[[Check], Mark]) -> tuple[int, str]:
-    """Return how much more than `earned` the finished steps are worth, with a note if anything."""
-    steps = _steps(lab)
-    if earned >= _worth(lab, len(steps)):
+def step_credit(lab: Lab, earned: int, asked: int, run: Callable[[Check], Mark]) -> tuple[int, str]:
+    """Return how much more than `earned` the finished steps are worth, with a note if anything.
+
+    They cannot pass the lab, even together with the points of the questions that are `asked`.
+    """
+    steps = list(dict.fromkeys(check.step for check in lab.checks if check.step))
+    most = passing(lab.points) - 1 - asked
+    if earned >= _worth(lab, len(steps), len(steps), most):
         return 0, ""
     checks = ([check for check in lab.checks if check.step == step] for step in steps)
     finished = [own[0].step for own in checks if all(run(check).holds for check in own)]
-    worth = _worth(lab, len(finished))
+    worth = _worth(lab, len(finished), len(steps), most)
     if (credit := worth - earned) <= 0:
         return 0, ""
     note = f"Your code earns {counted(worth, 'point')} for the steps whose checks pass"
@@ -48,14 +53,8 @@ def step_credit(lab: Lab, earned: int, run: Callable[[Check], Mark]) -> tuple[in
     return credit, f"{note}. Still to do: {named}" if left else note
 
 
-def _steps(lab: Lab) -> list[str]:
-    return list(dict.fromkeys(check.step for check in lab.checks if check.step))
-
-
-def _worth(lab: Lab, finished: int) -> int:
+def _worth(lab: Lab, finished: int, steps: int, most: int) -> int:
     """Small steps share the credit. A large one is worth a point, or more if there are few."""
-    most = passing(lab.points) - 1 - sum(questions.points for questions in lab.questions)
-    steps = len(_steps(lab))
     if lab._guide is not None:
         return -(-most * finished // steps)
     return min(most, finished * max(1, most // (steps + 1)))

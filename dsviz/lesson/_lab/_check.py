@@ -196,7 +196,7 @@ def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome, earned: int) 
             return check.failed("")
 
     try:
-        _, note = step_credit(lab, earned, run)
+        _, note = step_credit(lab, earned, sum(one.points for one in lab.questions), run)
     except StuckHandlerError as error:
         note = "" if error.place in " ".join(outcome.sentences) else str(error)
     else:  # only the grader can tell which steps pass without their shared state

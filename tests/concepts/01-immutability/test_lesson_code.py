@@ -51,7 +51,7 @@ def test_only_the_overwriting_store_tears_the_read(code):
 def test_the_exercise_fails_until_the_list_is_copied(code):
     assert hunt(lambda seed: demos.shop(code.MyStore()), range(50), demos.DELAYS)
     printed = solved(SLUG, "e1-copy-fix", r"offer = self\.versions.*", code)
-    assert printed.startswith("No violation found in 50 runs")
+    assert printed.startswith("The search found no violation in 50 runs")
 
 
 def test_compare_and_swap_prevents_lost_updates(code):

@@ -80,7 +80,7 @@ def test_only_blocking_repair_survives_racing_reads(code):
 
 def test_the_solution_of_the_exercise_passes(code):
     printed = solved("04-quorum", "e2-skip-fix", r"if versions\[0\].*", code)
-    assert "failed in 0 of 200 runs" in printed
+    assert "no violation in 200 runs" in printed
 
 
 def test_a_sloppy_quorum_is_stale_and_a_strict_one_unavailable(code):

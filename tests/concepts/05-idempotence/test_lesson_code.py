@@ -4,7 +4,7 @@ import pytest
 from formulas import idempotence as formulas
 from lesson_code_support import EditTests, lesson_code, solved
 
-from dsviz import Crash, Loss, hunt
+from dsviz import Crash, Loss
 from dsviz.concepts.idempotence import demos
 from dsviz.narration import holds
 
@@ -38,10 +38,9 @@ def test_neither_order_of_two_steps_is_safe(code, seed):
 
 
 def test_the_exercise_fails_and_its_solution_survives(code):
-    unsolved = demos.one_payment(code.Customer(), code.MyServer())
-    assert hunt(lambda seed: unsolved, range(200), code.random_faults)
+    assert code.my_search()
     printed = solved("05-idempotence", "e2-fix", r"if self.*# change.*", code)
-    assert printed.startswith("No violation found in 200 runs")
+    assert printed.startswith("The search found no violation in 200 runs")
 
 
 def test_a_late_update_wins_unless_updates_are_numbered(code):

@@ -171,7 +171,7 @@ def test_an_expired_tombstone_resurrects_the_milk(code):
 def test_the_counter_fails_until_the_exercise_is_solved(code):
     given = lesson_code(SLUG, "idea-code", "deeper-counter-fix").LikeCounter
     assert len(sweep(demos.likes(given), range(20)).failing) == 20
-    assert "failed in 0 of 20" in solved(
+    assert "no violation in 20 runs" in solved(
         SLUG, "deeper-counter-fix", r"self.data\[name\] = .*", code
     )
 

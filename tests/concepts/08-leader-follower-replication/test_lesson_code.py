@@ -86,7 +86,7 @@ def test_a_fixed_successor_is_unsafe_and_the_longest_log_is_safe(code):
     found = hunt(lambda seed: scenario, range(100), demos.CRASHES)
     assert "promoting server B would lose" in str(found)
     printed = solved(SLUG, "e1-promote-fix", r'return "f1".*', code)
-    assert printed.startswith("No violation found in 100 runs")
+    assert printed.startswith("The search found no violation in 100 runs")
 
 
 @pytest.mark.parametrize("variant", ["asynchronous", "one follower", "not flushed"])

@@ -5,8 +5,7 @@ from types import SimpleNamespace
 import pytest
 from lesson_code_support import EditTests, lesson_code, solved
 
-from dsviz import hunt
-from dsviz.concepts.event_sourcing import checks, demos, stops
+from dsviz.concepts.event_sourcing import checks, stops
 from dsviz.widgets.guide import Guide
 
 SLUG = "09-event-sourcing"
@@ -50,9 +49,9 @@ def test_the_expected_version_prevents_the_overdraft(code):
 
 
 def test_the_exercise_fails_until_it_is_solved(code):
-    assert hunt(code.three_withdrawals, range(100), demos.DELAYS)
+    assert next(code.my_search())
     printed = solved(SLUG, "e1-retry-fix", r"if True.*", code)
-    assert printed.startswith("No violation found")
+    assert printed.startswith("The search found no violation")
     assert printed.endswith("deposits: 4\n")
     assert code.bank.loads_for_deposits(code.Handler(), 4) == 10
 

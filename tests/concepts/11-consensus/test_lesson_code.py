@@ -185,7 +185,7 @@ def test_the_lessons_raft_is_safe_under_random_faults(code, variant):
 
 def test_the_exercise_fails_until_it_is_solved(code):
     given = run_cell("11-consensus", "missions-fix")
-    assert statuses(given.split) == ["violated"]
+    assert next(given.my_figure()).endswith(": violated")
     printed = solved("11-consensus", "missions-fix", r"return count >= 3.*", code)
     assert [line.split(": ")[1] for line in printed.splitlines()] == ["ok", "['s1', 's2']"]
 

@@ -73,7 +73,7 @@ def test_only_the_solution_of_the_exercise_skips_nothing(code):
     found = code.hunt(lambda seed: demos.uneven(code.PoolConsumer), range(50), demos.CRASHES)
     assert "skipped m1" in str(found)
     printed = solved(SLUG, "e2-lowest-fix", r"return max.*", code)
-    assert printed.startswith("No violation found in 50 runs")
+    assert printed.startswith("The search found no violation in 50 runs")
     assert "raised" not in printed
 
 

@@ -175,12 +175,12 @@ class TestEdit(EditTests):
     [
         ('key = f"{self.name}/{position}"', "Two emails"),
         ('key = "clicks/0"', "No email was sent"),
-        ('key = f"clicks/0/{position}"', "No violation found in 50 runs"),
+        ('key = f"clicks/0/{position}"', "no violation in 50 runs"),
     ],
 )
 def test_only_a_key_that_identifies_the_record_sends_each_email_once(code, capsys, key, printed):
     cells = cells_of(SLUG)
-    assert (key in cells["e2-email-solution"]) == printed.startswith("No violation")
+    assert (key in cells["e2-email-solution"]) == printed.startswith("no violation")
     exec(cells["e2-email-fix"].replace('key = f"{self.name}/{position}"', key), dict(vars(code)))
     said = capsys.readouterr().out
     assert printed in said

@@ -115,7 +115,7 @@ def test_keys_move_through_a_flush_and_a_compaction(code):
 def test_the_lsm_tree_returns_the_latest_value_under_random_faults(code):
     faults = Schedule(("Crash", "PowerLoss"), (1, 3), ("s",), since=0.1, until=0.7, longest=0.05)
     found = code.hunt(lambda seed: demos._busy(seed, code.LsmTree()), range(150), faults)
-    assert str(found).startswith("No violation found")
+    assert str(found).startswith("The search found no violation")
     assert "raised" not in str(found)
 
 
@@ -212,7 +212,7 @@ def test_deleting_the_inputs_first_loses_all_but_the_wal(code):
 
 def test_the_solution_is_the_only_order_that_passes(code):
     printed = solved(SLUG, "e4-fix", r"(?s)self\.delete_files.*sync_files\(new\)", code)
-    assert printed.startswith("No violation found in 150 runs")
+    assert printed.startswith("The search found no violation in 150 runs")
     assert "raised" not in printed
     for order in list(permutations(("sync", "save", "delete")))[1:]:
 

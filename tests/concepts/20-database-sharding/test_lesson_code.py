@@ -99,7 +99,7 @@ def test_switching_before_the_freeze_is_confirmed_loses_a_write(code):
     found = code.hunt(lambda seed: scenario, range(50), demos.DELAYS)
     assert "Write b2 was acknowledged" in str(found)
     printed = solved(SLUG, "e3-hurry-fix", r"if msg.left == 0:.*", code)
-    assert printed.startswith("No violation found in 50 runs")
+    assert printed.startswith("The search found no violation in 50 runs")
     assert "raised" not in printed
 
 

@@ -64,7 +64,7 @@ def test_read_skew_needs_a_new_snapshot_for_each_statement(code):
 
 
 def test_the_exercise_and_its_solution(code):
-    assert demos.anomalies(code.runs) > 0
+    assert code.my_figure().startswith("60 of 70 ")
     printed = solved("22-transactions", "deeper-fix", "# Add your statement here.", code)
     assert printed.startswith("0 of 70 ")
 

@@ -96,9 +96,9 @@ def test_each_point_of_hit_ratio_costs_more_memory():
 
 
 def test_the_exercise_fails_and_its_solution_survives(code):
-    assert hunt(lambda seed: code.mine, range(200), code.delays)
+    assert code.my_search()
     printed = solved("23-caching", "deeper-fix", r"self.reply.*# change this", code)
-    assert printed.startswith("No violation found in 200 runs")
+    assert printed.startswith("The search found no violation in 200 runs")
 
 
 def test_a_hunt_finds_stale_reads_only_without_leases():
