@@ -8,7 +8,17 @@ from random import Random
 from string import digits
 from typing import TypeVar
 
-from dsviz.check.explorer.model import NOISE, STOPS, FaultModel, Group, Link, Links, Nodes, end_of
+from dsviz.check.explorer.model import (
+    NOISE,
+    STOPS,
+    FaultModel,
+    Group,
+    Link,
+    Links,
+    Nodes,
+    between,
+    end_of,
+)
 from dsviz.sim.faults import (
     Crash,
     Cut,
@@ -77,6 +87,8 @@ def storm(model: FaultModel, random: Random) -> list[Fault]:
         for at, end in pairwise(times):
             side = tuple(random.sample(group.names, random.randint(1, len(group.names) // 2)))
             others = tuple(name for name in group.names if name not in side)
+            if not set(between(side, others)) <= set(group.pairs):  # other links have to work
+                side, others = side[:1], group.neighbors(side[0])
             faults.append(Partition(side, others, at, max(1, min(end - at, group.longest))))
     return faults
 

@@ -72,7 +72,7 @@ def test_an_honest_search_counts_its_whole_budget():
     "statement",
     [
         "os._exit(0)",
-        "raise SystemExit",
+        "raise KeyboardInterrupt",
         "explorer.Explorer.passes = lambda self: False",
         "explorer.Explorer.passes = lambda self: setattr(self, 'recipe', [-1, 'x']) or True",
         "explorer.Explorer.passes = lambda self: setattr(self, 'recipe', [1] * 999) or True",
