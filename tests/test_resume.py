@@ -309,4 +309,4 @@ def test_the_extension_recognizes_every_stored_widget_of_the_course():
                 has_player or re.search(call, source)
             ):
                 others.add(source.splitlines()[-1].partition("(")[0])
-    assert others == set()
+    assert others == {"your_turn"}, "whose verdict is plain HTML, and no widget"

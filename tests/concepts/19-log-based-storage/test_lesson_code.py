@@ -115,7 +115,7 @@ def test_keys_move_through_a_flush_and_a_compaction(code):
 def test_the_lsm_tree_returns_the_latest_value_under_random_faults(code):
     faults = Schedule(("Crash", "PowerLoss"), (1, 3), ("s",), since=0.1, until=0.7, longest=0.05)
     found = code.hunt(lambda seed: demos._busy(seed, code.LsmTree()), range(150), faults)
-    assert str(found).startswith("The search found no violation")
+    assert str(found).startswith("No violation found")
     assert "raised" not in str(found)
 
 
