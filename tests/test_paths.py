@@ -1,5 +1,9 @@
 """The paths through the course, and the times and lists that are generated for them."""
 
+import json
+import shutil
+import subprocess
+
 import nbformat
 import pytest
 
@@ -65,3 +69,19 @@ def test_an_unknown_page_is_explained():
 def test_the_first_lab_is_finished_for_a_path_after_its_four_faults():
     done = catalog()["steps"]["first-lab"]["done"]
     assert (len(done), done[-1]) == (6, "00-your-first-node/lab/power")
+
+
+SHARE = """
+const path = new LearningPath(JSON.parse(process.argv[1]));
+console.log(path.step("first-lab").share);
+"""
+
+
+@pytest.mark.skipif(not shutil.which("node"), reason="needs Node.js")
+@pytest.mark.parametrize(("passes", "share"), [(True, 1), (False, 0)])
+def test_a_step_that_no_longer_passes_is_not_progress(passes, share):
+    answers = dict.fromkeys(catalog()["steps"]["first-lab"]["done"], passes)
+    state = json.dumps({"catalog": catalog(), "answers": answers, "shares": {}})
+    script = (ROOT / "dsviz/widgets/kit/paths.js").read_text("utf-8") + SHARE
+    command = ["node", "--input-type=module", "-e", script, state]
+    assert float(subprocess.check_output(command, timeout=60)) == share

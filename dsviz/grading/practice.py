@@ -173,7 +173,12 @@ def _chosen(lab: Lab, step: str | None) -> list[Check]:
 
 
 def _mark(
-    lab: Lab, one: Check, classes: dict[str, type[Node]], runs: Runs, author: Reporter
+    lab: Lab,
+    one: Check,
+    classes: dict[str, type[Node]],
+    runs: Runs,
+    author: Reporter,
+    explain: bool = True,
 ) -> Mark:
     missing = [name for name in one.needs if name not in classes]
     if missing:
@@ -182,7 +187,7 @@ def _mark(
             said += f" The grader finds a class by its name, so rename {listed(unknown)}."
         return one.failed(said)
     try:
-        return run_check(lab, one, classes, hidden=False, runs=runs, author=author)
+        return run_check(lab, one, classes, hidden=False, runs=runs, author=author, explain=explain)
     except StuckHandlerError:  # every other check would wait for the same loop
         raise
     except DsvizError as error:  # an option that a class does not have, and the like

@@ -40,7 +40,7 @@ def verdict_on(lesson: str, *parts: Any, then: Callable[[], Any] | None = None) 
             elif not verdict.is_solved and (reason := _missing_return(answer)):
                 verdict = ExerciseVerdict(False, reason)
             elif then is not None:
-                verdict = _with_figure(verdict, then)
+                verdict = _with_figure(verdict, then, answer)
         except Exception as error:  # in the learner's code, or because of what that returned
             verdict = ExerciseVerdict(False, _raised(error, answer))
     return replace(verdict, printed=str(printed))
@@ -64,11 +64,14 @@ def _judged(goal: Callable[..., str], parts: Sequence[Any], answer: Answer) -> E
         return ExerciseVerdict(False, f"{reason}{cause}")
 
 
-def _with_figure(verdict: ExerciseVerdict, then: Callable[[], Any]) -> ExerciseVerdict:
+def _with_figure(
+    verdict: ExerciseVerdict, then: Callable[[], Any], answer: Answer
+) -> ExerciseVerdict:
     """Only a search that has found a violation is known to agree with "Not yet"."""
     try:
-        made = then()
-        results = list(made) if isinstance(made, Iterator) else [made]
+        with FunctionWatchdog(only=answer.functions):  # a search may rightly take long
+            made = then()
+            results = list(made) if isinstance(made, Iterator | list | tuple) else [made]
     except Exception:
         if verdict.is_solved:
             raise
@@ -83,10 +86,10 @@ def _with_figure(verdict: ExerciseVerdict, then: Callable[[], Any]) -> ExerciseV
 
 
 def _as_figure(result: Any) -> str:
-    """A search's own text also says what it has not tested, but the goal has tested that."""
+    """A search that is not conclusive is left out, since the goal has tested what it could not."""
     if not isinstance(result, Result):
         return "" if result is None else str(result)
-    runs = getattr(result, "runs", 0)
+    runs = getattr(result, "runs", 0) if result.verdict.ok else 0
     return f"The search found no violation in {runs_of(runs)}." if runs else ""
 
 

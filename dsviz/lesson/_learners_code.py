@@ -7,7 +7,7 @@ import io
 import linecache
 import re
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dis import get_instructions
 from inspect import isgeneratorfunction
@@ -45,11 +45,17 @@ class Printed(io.TextIOBase):
 
 
 class FunctionWatchdog(Watchdog):
-    """Also interrupts a function of the learner's that is called outside of any simulation."""
+    """Also interrupts a function of the learner's, or `only` these, outside of any simulation."""
 
     grace = 1.0  # inside one, the simulator's own watchdog comes first
 
+    def __init__(self, only: Iterable[FunctionType] | None = None) -> None:
+        super().__init__()
+        self._only = None if only is None else {one.__code__ for one in only}
+
     def _is_ours(self, frame: FrameType) -> bool:
+        if self._only is not None:
+            return frame.f_code not in self._only
         file = frame.f_code.co_filename
         return Path(file).is_relative_to(_PACKAGE) or is_runtime(file) or _is_library(file)
 
@@ -74,13 +80,13 @@ class Answer:
         # The other classes are the lesson's own.
         self._class = self.classes[0] if self.classes and not self._free else object
         members = [one for one in vars(self._class).values() if isinstance(one, FunctionType)]
-        self._functions = self._free + members
+        self.functions = self._free + members
         #: The call of `hash` or `id` whose result depended on the process, if there was one.
         self.unstable_call = ""
 
     def place_in(self, frames: Sequence[str]) -> str:
         """Return the last of a traceback's lines that is in the answer's cell, or ""."""
-        files = {one.__code__.co_filename for one in self._functions}
+        files = {one.__code__.co_filename for one in self.functions}
 
         def is_own(frame: str) -> bool:
             found = _FRAME.fullmatch(frame)
@@ -91,7 +97,7 @@ class Answer:
 
     def without_return(self) -> FunctionType | None:
         """Return a function that has to return a value, and has no such statement."""
-        for function in self._functions:
+        for function in self.functions:
             inherited = (vars(base).get(function.__name__) for base in self._class.__mro__[1:])
             is_expected = function in self._free or any(map(_returns_a_value, inherited))
             is_handler = function.__name__.startswith("on_")  # `return self.reply(…)` only ends it
@@ -117,7 +123,7 @@ class Answer:
             "hash": lambda value: hash(value) if _is_stable(value) else salted("hash", value),
             "id": lambda value: abs(salted("id", value)),
         }
-        scopes = {id(one.__globals__): one.__globals__ for one in self._functions}.values()
+        scopes = {id(one.__globals__): one.__globals__ for one in self.functions}.values()
         added = [(scope, name) for scope in scopes for name in replacements if name not in scope]
         for scope, name in added:
             scope[name] = replacements[name]

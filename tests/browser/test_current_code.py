@@ -183,3 +183,15 @@ def test_a_partition_needs_two_sides(tab, ticked):
     boxes.first.click()
     cell.locator(".ds-menu .ds-item button").first.click()
     expect(cell.locator(".ds-chip")).to_contain_text("partition")
+
+
+def test_the_grade_command_is_marked_for_edits_that_are_not_saved(tab):
+    lab, answers = solved(tab, LAB)
+    lab.edit("finish", f"%run -m dsviz grade {lab.file.name}")
+    lab.js("await context.save()")
+    lab.edit("power", answers["power"].replace(SYNC, "amount)"))
+    lab.run("finish")
+    expect(lab.cell("finish")).to_contain_text("10 of 10")
+    expect(lab.cell("finish")).to_contain_text(EARLIER)
+    lab.edit("power", answers["power"])
+    expect(lab.cell("finish")).not_to_contain_text(EARLIER)

@@ -1,11 +1,12 @@
 """Each exercise says "Solved" for a correct answer, and "Not yet" with a reason for any other."""
 
 import re
+from dataclasses import replace
 
 import pytest
 from exercises_support import EXERCISES, edited, output_of, printed_solution, starter
 from labtools import ROOT
-from small_bank import store
+from small_bank import Store, store
 
 from dsviz import DsvizError, Node, hunt
 from dsviz.lesson import your_turn
@@ -129,10 +130,28 @@ def test_only_a_violation_follows_not_yet(lesson):
         assert not figure or re.match(r"The check “.*” failed (after|in [1-9])", figure)
 
 
-def test_a_violation_in_the_cells_own_search_is_not_solved(capsys):
-    right = dict(zip("PQRSTUVWXY", (1, 2, 3, 7, 3, 4, 5, 1, 5, 6), strict=True))
-    your_turn("21-time-and-order", right, then=lambda: hunt(store(), faults=[Crash]))
-    assert capsys.readouterr().out.startswith("Not yet. ")
+TIMESTAMPS = dict(zip("PQRSTUVWXY", (1, 2, 3, 7, 3, 4, 5, 1, 5, 6), strict=True))
+
+
+@pytest.mark.parametrize("wrap", [lambda one: one, lambda one: [one], lambda one: iter([one])])
+def test_a_violation_in_the_cells_own_search_is_not_solved(capsys, wrap):
+    found = hunt(store(Store()), faults=[Crash])
+    your_turn("21-time-and-order", TIMESTAMPS, then=lambda: wrap(found))
+    assert capsys.readouterr().out.startswith(f"Not yet. {found.verdict.sentence}")
+
+
+def test_a_search_that_has_tested_nothing_is_not_reported_as_a_pass(capsys):
+    too_short = replace(store(Store()), duration=1)
+    your_turn("21-time-and-order", TIMESTAMPS, then=lambda: hunt(too_short, seeds=3, faults=[]))
+    assert capsys.readouterr().out == "Solved. All 10 timestamps are correct.\n"
+
+
+def test_a_loop_that_only_the_cells_own_figure_reaches_is_stopped(monkeypatch):
+    monkeypatch.setenv("DSVIZ_HANDLER_SECONDS", "0.5")
+    lesson = "14-topic-partitioning"
+    source = edited(lesson, f"while key == 'odd': pass\n{printed_solution(lesson)}")
+    source = source.replace("then=my_figure", "then=lambda: MyProducer().partition_for('odd', 0)")
+    assert "did not return" in output_of(lesson, source, whole=True)
 
 
 @pytest.mark.parametrize("lesson", ["04-quorum", "22-transactions"])

@@ -246,3 +246,13 @@ def test_an_unfinished_lab_shows_the_points_that_its_grade_gives_for_steps(opene
     assert graded.points == 5
     assert result.outcome.sentences[-1] == f"{graded.notes[-1]}."
     assert "earns 5 points" in graded.notes[-1]
+
+
+@pytest.mark.parametrize("library", ["numpy", "math"])
+def test_a_check_names_a_library_that_the_grader_lacks(opened, library):
+    page = opened(FIRST)
+    used = page["reply"]["source"].replace("msg.amount", f"msg.amount + int({library}.sin(0))")
+    page["reply"]["source"] = f"import {library}\n\n{used}"
+    outcome = page.run("check-reply").outcome
+    is_named = "uses numpy, which is not available to the grader" in outcome.sentences[0]
+    assert (outcome.status, is_named) == (("passed", False), ("failed", True))[library == "numpy"]

@@ -58,15 +58,9 @@ class CheckedCode:
         self.code = self.submission.code()
         self.endless = ""  # the place at which a cell does not end
         self._namespace: dict[str, Any] = self._executed(on_compile) if cells and held else held
-        known = {*lab.classes, *(name for check in lab.checks for name in check.needs)}
-        found = {name: cls for name, cls in held.items() if name not in known} | self.defined(held)
-        self.classes = {name: found[name] for name in held if name in found}
-        lost = (cls for name, cls in held.items() if name not in self.classes)
-        lineage = (base.__name__ for cls in lost for base in cls.__mro__[::-1])
+        self.classes = self._rebuilt(held)
         #: The first class that is needed and that the code does not define, or "".
-        self.missing = next(
-            (one for one in lineage if one in known and not self.defined([one])), ""
-        )
+        self.missing = self._first_missing(held)
 
     def defined(self, names: Iterable[str]) -> dict[str, type[Node]]:
         """Return those of these classes that the code defines."""
@@ -77,6 +71,18 @@ class CheckedCode:
         """Return the class from the cells for one that was passed."""
         names = (one.__name__ for one in with_lab_names(self._lab, [cls]))
         return next((self.classes[name] for name in names if name in self.classes), cls)
+
+    def _rebuilt(self, held: dict[str, type[Node]]) -> dict[str, type[Node]]:
+        """Return the cells' version of each class. One that the lab does not name may stay."""
+        own = {name: cls for name, cls in held.items() if name not in _class_names(self._lab)}
+        found = own | self.defined(held)
+        return {name: found[name] for name in held if name in found}
+
+    def _first_missing(self, held: dict[str, type[Node]]) -> str:
+        lost = (cls for name, cls in held.items() if name not in self.classes)
+        lineage = (base.__name__ for cls in lost for base in cls.__mro__[::-1])
+        needed = (name for name in lineage if name in _class_names(self._lab))
+        return next((name for name in needed if not self.defined([name])), "")
 
     def _executed(self, on_compile: Callable[[CodeType], None] | None) -> dict[str, Any]:
         codes = compiled(self.code)
@@ -132,6 +138,10 @@ def judged(lab: Lab, cells: Cells, names: Collection[str]) -> dict[str, Any]:
     ids |= {str(cell["id"]) for cell in code if grade_id(cell, homes)}
     chosen = {name: id for name, id in chosen_cells(cells).items() if name in wanted}
     return {"cells": sorted(ids), "names": sorted(wanted), "chosen": chosen}
+
+
+def _class_names(lab: Lab) -> set[str]:
+    return {*lab.classes, *(name for check in lab.checks for name in check.needs)}
 
 
 def _place_of(error: BaseException) -> tuple[str, int]:

@@ -62,13 +62,20 @@ def objection(
     return found or _tried(submission, checks)
 
 
-def _read(submission: Submission, classes: Mapping[str, type]) -> str | None:
-    """Return what the text of the answers alone gives away."""
+def missing_library(submission: Submission) -> str | None:
+    """Return a sentence about a library that the answers use and the grader lacks, if any."""
     for cell, what in submission.absent:
         library = what.split(".")[0]
         imports = (text for _, one, text in _statements(submission) if _imports(one, library))
         where = next((f". The statement is `{text}`" for text in imports), "")
         return LIBRARY.format(cell=cell, what=what) + where
+    return None
+
+
+def _read(submission: Submission, classes: Mapping[str, type]) -> str | None:
+    """Return what the text of the answers alone gives away."""
+    if said := missing_library(submission):
+        return said
     here = {name for one in classes.values() for name in _namespace(one)}
     gone = (
         submission.undefined & here

@@ -19,7 +19,7 @@ from dsviz.grading._checking.scoring import step_credit
 from dsviz.grading._feedback.names import with_subject_named
 from dsviz.grading._feedback.reporter import Diagnose, Reporter, _step_of
 from dsviz.grading._in_kernel.checked_code import CheckedCode
-from dsviz.grading._in_kernel.dry_run import _holds_in_the_grader
+from dsviz.grading._in_kernel.dry_run import _holds_in_the_grader, missing_library
 from dsviz.grading._in_kernel.program import without_markers
 from dsviz.grading._in_kernel.step_classes import Cells
 from dsviz.grading._lab_data import designs
@@ -28,7 +28,7 @@ from dsviz.grading._questions.finder import Answer
 from dsviz.grading._questions.rules import titles
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Case, Check, Failure, Lab, Mark, Property
-from dsviz.grading.run import Runs, run_check
+from dsviz.grading.run import Runs
 from dsviz.lesson import _frontend
 from dsviz.lesson._lab._questions import quiz
 from dsviz.lesson._lab._wording import (
@@ -137,7 +137,7 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
         current = guide_of(lab).step(step) if step is not None else None
         outcome = not_ready(lab, current, checked)
         if outcome is None:
-            outcome, marks = _checked(lab, current, checked, bool(cells), failures.append)
+            outcome, marks = _run_checks(lab, current, checked, bool(cells), failures.append)
             player = _player(lab, step, checked.classes, marks)
         if step is None and cells and _is_final(lab, checked) and outcome.status != "passed":
             outcome = _with_credit(lab, checked, outcome, sum(mark.points for mark in marks))
@@ -152,7 +152,10 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
     # Code that only misses a cost, such as speed, passes the lab too.
     costs_only = step is None and marks and all(m.holds or _is_cost(m) for m in marks)
     accepted = passed or bool(outcome.status == "failed" and costs_only)
-    judged = checked.judged() | {"passed": accepted, "of": _progress(lab, current, checked, passed)}
+    key = _progress_key(lab, current, checked)
+    if current and key and (passed or kept(key).get(key)):
+        keep(key, passed)
+    judged = checked.judged() | {"passed": accepted, "of": key}
     result._metadata = (checked.record if accepted else {}) | {_frontend.JUDGED: judged}
     if not passed and os.environ.get("NBGRADER_VALIDATING"):
         raise practice.NotPassedError(repr(result))
@@ -162,10 +165,10 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
     return player
 
 
-def _checked(
+def _run_checks(
     lab: Lab, step: Step | None, checked: CheckedCode, rehearses: bool, on_failure: Diagnose
 ) -> tuple[Outcome, list[Mark]]:
-    """Run the checks. Finding the cause of a failure takes seconds, so that is only noted."""
+    """Return the outcome and its marks. A failure is only noted, since its cause takes seconds."""
     work, id = checked.arguments(), step.id if step else None
     shared = SharedState(checked.classes.values())
     marks = practice._marks(lab, work, id, checked.cells, on_failure, _frontend.show_progress)
@@ -175,8 +178,11 @@ def _checked(
         outcome = unfinished(step)
     else:
         outcome = _outcome(lab, work, step, marks, checked.cells if rehearses else None)
-    sentences = (warning, *outcome.sentences) if warning else outcome.sentences
-    return outcome._replace(sentences=sentences), marks
+    # An import that the grader lacks is left out, and so shows only as a name that is not defined.
+    has_name_error = any("NameError" in mark.sentence for mark in marks)
+    library = missing_library(checked.submission) if has_name_error else None
+    causes = (warning, library and f"Your {library}.")
+    return outcome._replace(sentences=(*filter(None, causes), *outcome.sentences)), marks
 
 
 def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome, earned: int) -> Outcome:
@@ -185,15 +191,7 @@ def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome, earned: int) 
     shared = SharedState(checked.defined(lab.classes).values())
 
     def run(check: Check) -> Mark:
-        classes = checked.defined(check.needs)
-        if len(classes) < len(check.needs):
-            return check.failed("")
-        try:
-            return run_check(lab, check, classes, False, runs=runs, author=author, explain=False)
-        except StuckHandlerError:  # each later step would wait for the same loop
-            raise
-        except DsvizError:
-            return check.failed("")
+        return practice._mark(lab, check, checked.defined(check.needs), runs, author, explain=False)
 
     try:
         _, note = step_credit(lab, earned, sum(one.points for one in lab.questions), run)
@@ -209,16 +207,11 @@ def _is_final(lab: Lab, checked: CheckedCode) -> bool:
     return not set(guide_of(lab).finished).isdisjoint(checked.names)
 
 
-def _progress(lab: Lab, step: Step | None, checked: CheckedCode, passed: bool) -> str:
-    """Save whether a step passes, and return the name of what the verdict decides, or ""."""
+def _progress_key(lab: Lab, step: Step | None, checked: CheckedCode) -> str:
+    """Return the name of the step or the lab that a verdict decides, or ""."""
     if step is None:
         return f"{lab.slug}/lab/all" if _is_final(lab, checked) else ""
-    if step not in guide_of(lab).steps:
-        return ""
-    key = progress_key(lab.slug, step)
-    if passed or kept(key).get(key):
-        keep(key, passed)
-    return key
+    return progress_key(lab.slug, step) if step in guide_of(lab).steps else ""
 
 
 def _play(player: Player, answer: Answer) -> None:

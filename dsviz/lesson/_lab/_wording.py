@@ -38,12 +38,12 @@ def not_ready(lab: Lab, step: Step | None, checked: CheckedCode) -> Outcome | No
     if name := checked.missing:
         return unfinished(step, *_why_undefined(f"`{name}`{where(name)}", checked.error_of(name)))
     if is_problem(lab.slug) and not any(map(has_methods, classes.values())) and classes:
-        return unfinished(step, "Write your design in stage 4, and run that cell before this one.")
+        return unfinished(step, "Write your design in stage 4 first.")
     if found := unwritten(guide, classes.values()):
         return unfinished(
             step,
             f"`{found[1]}`{where(found[0])} still has the line `raise NotImplementedError`.",
-            "Replace that line with your code, and run that cell again before this one.",
+            "Replace that line with your code, and run this cell again.",
         )
     return None
 
