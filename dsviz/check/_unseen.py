@@ -65,7 +65,7 @@ def no_message(trace: Trace, kind: str, to: str = "") -> str:
 
 def no_operation(trace: Trace, *kinds: str) -> str:
     """Look for an operation of one of these kinds."""
-    started = {row[5]["f"] for row in trace._rows_of("invoke")}
+    started = {event.data["f"] for event in trace.select("invoke")}
     if started.intersection(kinds):
         return ""
     wanted = " or ".join(map(repr, kinds))

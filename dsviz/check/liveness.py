@@ -7,10 +7,11 @@ from dataclasses import dataclass, replace
 from dsviz.check.measures import events_of
 from dsviz.check.verdict import Verdict
 from dsviz.check.words import client, shown
-from dsviz.trace import Trace
+from dsviz.trace import Trace, per_trace
 from dsviz.trace._history import request_text
 
 
+@per_trace
 def last_fault(trace: Trace) -> float:
     """Return when the last fault began or ended, in ms (0 without any). A fault without an end
     counts from its beginning: what stays broken is part of the world from then on."""

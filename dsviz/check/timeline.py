@@ -11,10 +11,11 @@ from collections.abc import Hashable, Iterable, Iterator
 from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict
-from dsviz.trace import Message, Trace
+from dsviz.trace import Message, Trace, per_trace
 
 HANDLED = ("deliver", "start", "crash", "undone")
 EFFECTS = ("write", "synced", "state")
+_MESSAGES = ("deliver", "drop", "flight")
 
 
 class Step(NamedTuple):
@@ -47,19 +48,9 @@ class Step(NamedTuple):
         return self.violation(name, f"{self.node} {did} at {self.time:,.0f} ms, {but}")
 
 
-_latest: tuple[Trace, list[Step]] | None = None
-
-
+@per_trace
 def timeline(trace: Trace) -> list[Step]:
     """Return the steps of a run. Each message is sent once, whatever became of it."""
-    global _latest  # the properties of a check look at the same trace in turn
-    latest = _latest
-    if latest is None or latest[0] is not trace:
-        latest = _latest = trace, _steps(trace)
-    return latest[1]
-
-
-def _steps(trace: Trace) -> list[Step]:
     placed: list[tuple[float, int, int, Step]] = []
     begun: dict[int, int] = {}
     disk: dict[int, list[tuple[int, int]]] = defaultdict(list)  # by handler: (event, position)
@@ -67,18 +58,23 @@ def _steps(trace: Trace) -> list[Step]:
     new = tuple.__new__  # skips Step's Python constructor, for every event of every graded run
     for position, (time, seq, what, node, _, data, info, cause) in enumerate(trace.rows):
         begun[seq] = position
-        if what in ("deliver", "drop", "flight"):
+        if what in _MESSAGES and data.id not in sent:
             at = info[0] if what == "drop" else info
-            sent.setdefault(data.id, new(Step, (at, "send", data.src, data, cause)))
-        if what in ("write", "synced"):
-            disk[cause].append((seq, position))
-        if what in HANDLED or what in EFFECTS:
-            handler = seq if what in HANDLED else cause
-            placed.append((time, position, -1, new(Step, (time, what, node, data, handler))))
+            sent[data.id] = new(Step, (at, "send", data.src, data, cause))
+        if what in HANDLED:
+            placed.append((time, position, -1, new(Step, (time, what, node, data, seq))))
+        elif what in EFFECTS:
+            placed.append((time, position, -1, new(Step, (time, what, node, data, cause))))
+            if what != "state":
+                disk[cause].append((seq, position))
     for number, step in sent.items():
-        earlier = [position for seq, position in disk.get(step.event, ()) if seq < number]
-        placed.append((step.time, max(earlier, default=begun.get(step.event, 0)), number, step))
-    return [one[3] for one in sorted(placed)]
+        time, _, _, _, cause = step
+        position = begun.get(cause, 0)
+        if cause in disk:
+            position = max([at for seq, at in disk[cause] if seq < number], default=position)
+        placed.append((time, position, number, step))
+    placed.sort()
+    return [one[3] for one in placed]
 
 
 def field(message: Message, name: str, kind: Any = object) -> Any:

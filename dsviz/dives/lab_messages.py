@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from operator import attrgetter
 from typing import NamedTuple
 
-from dsviz.trace import Message, Trace
+from dsviz.trace import Message, Trace, per_trace
 
 
 class Step(NamedTuple):
@@ -18,10 +19,15 @@ class Step(NamedTuple):
 
 def steps(trace: Trace, *kinds: str) -> list[Step]:
     """Return the sending and the delivery of each message of these kinds, in order."""
-    found = []
+    return [step for step in _all_steps(trace) if step.msg.kind in kinds]
+
+
+@per_trace
+def _all_steps(trace: Trace) -> list[Step]:
+    found, new = [], tuple.__new__  # skips Step's Python constructor
     for time, _, what, _, _, data, info, cause in trace.rows:
-        if what in ("deliver", "drop", "flight") and data.kind in kinds:
-            found.append(Step(True, info[0] if what == "drop" else info, cause, data))
+        if what in ("deliver", "drop", "flight"):
+            found.append(new(Step, (True, info[0] if what == "drop" else info, cause, data)))
             if what == "deliver":
-                found.append(Step(False, time, cause, data))
-    return sorted(found, key=lambda step: (step.time, step.sent, step.msg.id))
+                found.append(new(Step, (False, time, cause, data)))
+    return sorted(found, key=attrgetter("time", "sent", "msg.id"))

@@ -10,7 +10,7 @@ from dsviz.check.verdict import Verdict
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.lab import Property
 from dsviz.problems._nodes import SERVERS
-from dsviz.trace import Trace
+from dsviz.trace import Trace, per_trace
 from dsviz.trace._history import Operation
 
 RESPONSE_MS = 400
@@ -44,16 +44,19 @@ def acknowledged(op: Operation) -> float:
     return (op.return_ms or 0.0) if op.status == "ok" else float("inf")
 
 
+@per_trace
 def requests(trace: Trace, kind: str) -> list[Operation]:
     """Return the requests of one kind, in the order in which they began."""
     return [op for op in trace.history() if op.f == kind]
 
 
+@per_trace
 def answered(trace: Trace, kind: str) -> list[Operation]:
     """Return those of them that got ``ok``."""
     return [op for op in requests(trace, kind) if op.status == "ok"]
 
 
+@per_trace
 def calm_since(trace: Trace) -> float:
     """Return when the last fault ended. A delay lasts until its messages have arrived."""
     end = last_fault(trace)

@@ -61,6 +61,7 @@ class Clockwork(NamedTuple):
     now: Callable[[], float]
     cause: Callable[[], int]
     lead: Callable[[], float]  # how far the running handler's time is ahead, through its disk
+    handler_time: Callable[[], float]  # `now` plus `lead`
     at: Callable[[float, int], None]  # this moment, and what is being handled
     because: Callable[[int], None]  # still this moment, but because of this event
     ahead: Callable[[float], None]  # the running handler's time is so many ms further ahead
@@ -134,6 +135,9 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
 
     def get_lead() -> float:
         return lead
+
+    def handler_time() -> float:
+        return now + lead
 
     def at(time: float, seq: int) -> None:
         nonlocal now, cause
@@ -240,7 +244,7 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
                 arrives = now + link.by_kind.get(kind, link.draw)(link.random())
                 values = body.values() if re is None else (re, *body.values())
                 message = made[0]((arrives, seq, dst, src, now, cause, *values))
-                launch((arrives, seq, link.to, message))
+                (later.append if arrives > horizon else squeeze)((arrives, seq, link.to, message))
             return seq
 
         return post
@@ -418,9 +422,9 @@ def clockwork(kernel: Kernel, later: list[tuple], records: list[tuple]) -> Clock
         records, append = [], [].append
 
     return Clockwork(
-        peek, take, put_back, launch, relaunch, push, note, get_now, get_cause, get_lead, at,
-        because, ahead, level, post_of, send_of, set_timer_of, cancel_timer_of, turn, let_go,
-        skip_to,
+        peek, take, put_back, launch, relaunch, push, note, get_now, get_cause, get_lead,
+        handler_time, at, because, ahead, level, post_of, send_of, set_timer_of, cancel_timer_of,
+        turn, let_go, skip_to,
     )  # fmt: skip
 
 

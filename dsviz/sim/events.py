@@ -13,6 +13,8 @@ from dsviz.sim.network import Link, Network
 from dsviz.sim.slot import Slot, explained
 from dsviz.sim.values import ATOMS, frozen
 
+_LOOPBACK = Network(0.0)
+
 
 class Events:
     """Virtual time: what is to happen, what has happened, and how a handler is run."""
@@ -35,7 +37,7 @@ class Events:
 
     def handler_time(self) -> float:
         """True time in ms as the running handler has it: later than `now` after a blocking sync."""
-        return self._works.now() + self._works.lead()
+        return self._works.handler_time()
 
     def link(self, src: str, dst: str) -> Link:
         """Return the link from `src` to `dst`. Raises DsvizError when there is no such node."""
@@ -48,7 +50,7 @@ class Events:
                     f"{listed(self.slots)}"
                 )
             # What a node sends to itself crosses no network.
-            network = Network(0.0) if src == dst else self._network
+            network = _LOOPBACK if src == dst else self._network
             link = slot.links[dst] = Link(network, self.seed, src, self.slots[dst], slot.quick)
         return link
 

@@ -10,7 +10,10 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from itertools import repeat, starmap
+from operator import length_hint
 from random import Random
+from sys import maxsize
 from typing import TYPE_CHECKING
 
 from dsviz.errors import DsvizError, listed
@@ -96,9 +99,8 @@ class Link:
         "_affine",
         "_quick",
         "_seed",
-        "_sent",
-        "_stream",
         "_streams",
+        "_unsent",
         "by_kind",
         "corrupt",
         "cuts",
@@ -125,10 +127,10 @@ class Link:
         kinds = network.by_kind if own is None else {}
         self.by_kind = {kind: latency.draw for kind, latency in kinds.items()}
         self._affine = None if kinds else latency.affine
-        self._stream = f"{seed}/latency/{src}/{dst}"
-        self.random = Random(self._stream).random
+        # Each message takes one draw, so this counts them without slowing the short way down.
+        self._unsent = repeat((), maxsize)
+        self.random = starmap(Random(f"{seed}/latency/{src}/{dst}").random, self._unsent).__next__
         self._quick = quick  # of its sender: the links that need no more than a draw
-        self._sent: int | None = 0  # how many messages; None when that must be counted again
         self.cuts = 0  # how many faults cut this link now
         self.delay = 0.0  # extra ms
         self.loss = [network.loss] if network.loss else []
@@ -153,29 +155,19 @@ class Link:
         if self.faulty:
             self._quick.pop(self.dst, None)
             return
-        self._sent = None
         if self._affine:
             self._quick[self.dst] = (*self._affine, self.random, self.to)
 
     @property
     def sent(self) -> int:
-        """How many messages were sent on this link, that of now included.
-
-        Without a fault nobody counts them. Each takes one draw of the stream of latencies, so that
-        stream tells how many there were.
-        """
-        if self._sent is None:
-            self._sent = _draws(self._stream, self.random.__self__.getstate())  # type: ignore[attr-defined]
-        return self._sent
+        """How many messages were sent on this link, that of now included."""
+        return maxsize - length_hint(self._unsent)
 
     def latency(self, kind: str) -> float:
         """Return how many ms the next message, of this kind, takes; counts the message."""
-        if self._sent is not None:
-            self._sent += 1
-        if self.windows and self._sent is None:
-            self._sent = self.sent + 1  # its draw comes below
+        ms = self.by_kind.get(kind, self.draw)(self.random())
         late = self._draw("reorder", self.sent) * sum(self.windows) if self.windows else 0.0
-        return self.delay + late + self.by_kind.get(kind, self.draw)(self.random())
+        return self.delay + late + ms
 
     def corruption(self) -> float | None:
         """A draw that says what of the message counted last is corrupted, or None for nothing."""
@@ -194,25 +186,6 @@ class Link:
         if chance >= _any_of(self.duplicate):
             return None
         return self.delay + self.by_kind.get(kind, self.draw)(latency)
-
-
-def _draws(stream: str, state: tuple) -> int:
-    """Return after how many draws a stream of this name is in this state.
-
-    The generator (Mersenne Twister) makes 624 words at a time, and two of them make a draw; the
-    last item of its state says how many are used. So only the blocks need to be compared.
-    """
-    block, used = state[1][:-1], state[1][-1]
-    random, draws = Random(stream), 0
-    if random.getstate()[1][:-1] == block:
-        return 0
-    while True:
-        random.random()  # makes the next block
-        if random.getstate()[1][:-1] == block:
-            return draws + used // 2
-        for _ in range(311):
-            random.random()
-        draws += 312
 
 
 def _any_of(probabilities: list[float]) -> float:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from dsviz.errors import DsvizError, listed
 from dsviz.sim._mistakes import WhileRunning
 from dsviz.sim.latency import Latency
-from dsviz.sim.values import plain_number
+from dsviz.sim.values import ATOMS, plain_number
 from dsviz.trace import Message
 from dsviz.trace._history import request_text
 
@@ -89,7 +89,11 @@ class Node:
     def _booted(self, kernel: Host, slot: Place) -> Node:
         """Return a fresh copy of this template, bound to a place in a running cluster."""
         fresh = object.__new__(type(self))
-        given = copy.deepcopy(self.__dict__)
+        given, copies = dict(self.__dict__), {}
+        for name, value in given.items():
+            is_work = type(value) is tuple and {Op}.issuperset(map(type, value))
+            if type(value) not in ATOMS and not is_work:  # which nobody can change
+                given[name] = copy.deepcopy(value, copies)
         given.update(_kernel=kernel, _slot=slot, _post=slot.post, name=slot.name, disk=slot.disk)
         for name, verb in getattr(slot, "verbs", {}).items():
             if getattr(type(self), name) is getattr(Node, name):  # no subclass has its own
@@ -195,6 +199,8 @@ class Op:
     at: float | None = None
 
     def __post_init__(self) -> None:
+        if type(self.key) in ATOMS and type(self.value) in ATOMS and type(self.at) in ATOMS:
+            return
         for name in ("key", "value", "at"):
             value = getattr(self, name)
             if not isinstance(value, str | int | float | None):

@@ -35,6 +35,7 @@ from typing import Any
 from dsviz.errors import DsvizError, listed
 from dsviz.trace._columns import Columns
 from dsviz.trace._history import History, HistoryBuilder, Operation
+from dsviz.trace._index import Indexed, per_trace
 from dsviz.trace._message import FIRST_FIELD, Message
 from dsviz.trace._transcript import Event, transcript
 
@@ -48,6 +49,7 @@ __all__ = [
     "Operation",
     "Trace",
     "as_row",
+    "per_trace",
     "plain",
 ]
 
@@ -86,7 +88,7 @@ def as_row(message: Message) -> tuple:
 
 
 @dataclass(eq=False)
-class Trace:
+class Trace(Indexed):
     """Everything that happened in one run.
 
     `nodes` maps each node's name to its role, in the order of the scenario. `faults` are the
@@ -110,24 +112,30 @@ class Trace:
     @property
     def rows(self) -> list[tuple]:
         """One plain tuple for each event, with the fields of the table above."""
-        records, rows = self.records, self.__dict__.get("_rows")
-        if rows is None or len(rows) != len(records):
-            rows = records
-            if any(type(record) is not tuple for record in records):
-                rows = [  # `as_row`, inlined: grading calls this for every run
-                    r if type(r) is tuple else (r[0], r[1], "deliver", r[2], r[3], r, r[4], r[5])
-                    for r in records
-                ]
-            self.__dict__["_rows"] = rows
-        return rows
+        return self._rows()
 
     @rows.setter
     def rows(self, rows: list[tuple]) -> None:
-        self.records = rows
-        self.__dict__.pop("_rows", None)
-        self.__dict__.pop("_events", None)
-        self.__dict__.pop("_history", None)
-        self.__dict__.pop("_by_kind", None)
+        self.records, self._indexed = rows, -1
+
+    @per_trace
+    def _rows(self) -> list[tuple]:
+        if all(type(record) is tuple for record in self.records):
+            return self.records
+        return [  # `as_row`, inlined: grading calls this for every run
+            r if type(r) is tuple else (r[0], r[1], "deliver", r[2], r[3], r, r[4], r[5])
+            for r in self.records
+        ]
+
+    @per_trace
+    def _events(self, kinds: tuple[str, ...] | None) -> list[Event]:
+        """Return the events of some kinds, or all. A check may ask for them once per operation."""
+        rows = self.rows if kinds is None else [row for row in self.rows if row[2] in kinds]
+        return list(map(tuple.__new__, repeat(Event), rows))
+
+    @per_trace
+    def _positions(self) -> dict[int, int]:
+        return {record[1]: i for i, record in enumerate(self.records)}
 
     def _name(self, node: str | None) -> str:
         """Return what a sentence calls a node: its display name if the run has any, or its id."""
@@ -137,12 +145,9 @@ class Trace:
         return len(self.records)
 
     def __iter__(self) -> Iterator[Event]:
-        events = self.__dict__.get("_events")
-        if events is None or len(events) != len(self.records):
-            events = map(tuple.__new__, repeat(Event), self.rows)
-            if len(self.records) <= 50_000:  # every check of a graded run reads them again
-                events = self.__dict__["_events"] = list(events)
-        return iter(events)
+        if len(self.records) > 50_000:  # too many to keep twice
+            return map(tuple.__new__, repeat(Event), self.rows)
+        return iter(self._events(None))
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Trace) and self.to_jsonl() == other.to_jsonl()
@@ -157,10 +162,7 @@ class Trace:
 
     def event(self, seq: int) -> Event:
         """Return the event with this number. Raises DsvizError when there is none."""
-        index = self.__dict__.get("_index")
-        if index is None or len(index) != len(self.records):
-            index = {record[1]: i for i, record in enumerate(self.records)}
-            self.__dict__["_index"] = index
+        index = self._positions()
         if seq not in index:
             raise DsvizError(f"this trace has no event {seq}; see [e.seq for e in trace]")
         return Event._make(self.rows[index[seq]])
@@ -178,28 +180,16 @@ class Trace:
         `what` is one or several of `KINDS`, `node` a node's name, `kind` a message kind; times in
         ms, both ends included. Raises DsvizError for a node or event kind that does not exist.
         """
-        wanted = None if what is None else {what} if isinstance(what, str) else set(what)
-        if wanted is not None and not wanted <= KINDS.keys():
+        wanted = None if what is None else (what,) if isinstance(what, str) else tuple(what)
+        if wanted is not None and not KINDS.keys() >= set(wanted):
             raise DsvizError(f"what={what!r} is not an event kind; the kinds are {listed(KINDS)}")
         if node is not None and node not in self.nodes:
             raise DsvizError(f"node={node!r} does not exist; the nodes are {listed(self.nodes)}")
-        return [
-            Event._make(row)
-            for row in (self._rows_of(what) if isinstance(what, str) else self.rows)
-            if since <= row[0] <= until
-            and (wanted is None or row[2] in wanted)
-            and (node is None or row[3] == node)
-            and (kind is None or (isinstance(row[5], Message) and row[5].kind == kind))
-        ]
-
-    def _rows_of(self, what: str) -> list[tuple]:
-        """Return the rows of one kind of event. A check may ask for them once per operation."""
-        count, found = self.__dict__.get("_by_kind", (None, None))
-        if count != len(self.records):  # a run that goes on has more
-            _, found = self.__dict__["_by_kind"] = len(self.records), {}
-        if what not in found:
-            found[what] = [row for row in self.rows if row[2] == what]
-        return found[what]
+        events = self if wanted is None else self._events(wanted)
+        found = [e for e in events if since <= e[0] <= until and (node is None or e[3] == node)]
+        if kind is None:
+            return found
+        return [e for e in found if isinstance(e[5], Message) and e[5].kind == kind]
 
     def shown(self, node: str, attribute: str) -> list[tuple[float, Any]]:
         """Return (ms, value) for each value of an attribute that a node shows, from then on.
@@ -212,14 +202,9 @@ class Trace:
             raise DsvizError(f"{node} never shows {attribute!r}: name it in the node's `shows`")
         return found
 
+    @per_trace
     def history(self) -> History:
         """Return what the clients saw: every operation with its outcome."""
-        made = self.__dict__.get("_history")
-        if made is None or made[0] != len(self.records):  # a run that goes on has more
-            made = self.__dict__["_history"] = len(self.records), self._made_history()
-        return made[1]
-
-    def _made_history(self) -> History:
         builder = HistoryBuilder()
         for record in self.records:
             if type(record) is not tuple:
@@ -275,6 +260,7 @@ class Trace:
         return trace
 
 
+@per_trace
 def _exceptions(trace: Trace) -> list[tuple]:
     """Return the rows of the crashes that a handler caused by raising an exception."""
     return [r for r in trace.records if r[2] == "crash" and type(r) is tuple and r[5]]

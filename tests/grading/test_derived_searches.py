@@ -71,7 +71,7 @@ def test_every_message_of_a_kind_is_lost_for_the_whole_stretch():
     [search], classes, lost = LOSSES._searches, reference(LOSSES), set()
     calm = search.first(SEEDS)
     scenario = search.scenario(classes, calm)
-    seen = Observed.of(scenario, bounded(scenario, 1)[0], ())
+    seen = Observed(scenario, bounded(scenario, 1)[0], ())
     for seed in range(40):
         plan = search.after(calm, seen, seed)
         (kind, request), [first, *_] = plan.change[1], plan.faults

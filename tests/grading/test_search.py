@@ -141,7 +141,7 @@ def test_any_recipe_stays_within_the_fault_model(lab):
     for search in (replace(one, starts=()) for one in lab._searches):
         model = search.model
         scenario = search.scenario(classes, search.first(1)._replace(faults=()))
-        seen = Observed.of(scenario, bounded(scenario, 1)[0], search.probes)
+        seen = Observed(scenario, bounded(scenario, 1)[0], search.probes)
         groups = [one for one in model.groups if isinstance(one, Nodes) and one.may_stay_down]
         may_stay_down = {name for group in groups for name in group.names}
         for seed in range(30):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from typing import Any, NoReturn
 
 from dsviz.errors import DsvizError
@@ -49,8 +49,8 @@ class OperationsOnly(Trace):
             _refuse()
         return self._operations.select(what, node, None, since, until)
 
-    def _rows_of(self, what: str) -> list[Any]:
-        return self.select(what)
+    def _index(self) -> dict[Hashable, Any]:
+        return {}  # what was read from the whole trace may be more than its operations
 
     def __repr__(self) -> str:
         return f"The clients' operations in {self.name!r}"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable
 from dataclasses import dataclass
 from random import Random
@@ -31,7 +31,7 @@ class _Entry:
     recipe: Recipe
     plan: Plan
     seen: Observed
-    behavior: set[Hashable]
+    behavior: list[int]
     children: int = 0
 
 
@@ -44,7 +44,8 @@ class Explorer:
         self._search, self._load, self._judge = search, load, judge
         self._random = _stream(search, seed)
         self._corpus: list[_Entry] = []
-        self._behaviors, self._changes = Counter[Hashable](), Counter[Hashable]()
+        self._numbers: dict[Hashable, int] = {}  # of behaviors, which are slow to look up
+        self._behaviors, self._changes = Counter[int](), Counter[Hashable]()
         self._points: dict[Hashable, list[tuple[Recipe, Plan, int, CrashPoint]]] = {}
         self._can_stop, self._made = bool(search.model.options(STOPS)), 0
         self.recipe, self._plan = self._new()
@@ -61,12 +62,13 @@ class Explorer:
         if search.is_long:  # a few runs cover more if they have nothing in common
             self.recipe, self._plan = self._new()
             return True
-        behavior = _behavior(trace)
+        numbers = self._numbers
+        behavior = [numbers.setdefault(one, len(numbers)) for one in _behavior(trace)]
         self._behaviors.update(behavior)
         if len(self.recipe) < LONGEST_RECIPE:
-            seen = Observed.of(scenario, trace, search.probes)
+            seen = Observed(scenario, trace, search.probes)
             self._corpus.append(_Entry(self.recipe, plan, seen, behavior))
-            is_new = any(self._behaviors[one] == 1 for one in behavior)
+            is_new = 1 in map(self._behaviors.get, behavior)
             if self._can_stop and (not plan.faults or (is_new and self._random.random() < 0.3)):
                 self._collect_points(trace)
         if len(self._corpus) >= 2 * CORPUS:
@@ -108,7 +110,7 @@ class Explorer:
         return ((*recipe, seed), plan) if plan.change else None
 
     def _promise(self, entry: _Entry) -> float:
-        rarity = sum(sorted(1 / self._behaviors[one] for one in entry.behavior))  # in a fixed order
+        rarity = sum(sorted([1 / self._behaviors[one] for one in entry.behavior]))  # in one order
         return rarity / (1 + entry.children / 2)
 
     def _new(self, lowest: int = 0) -> tuple[Recipe, Plan]:
@@ -148,21 +150,23 @@ def _behavior(trace: Trace) -> set[Hashable]:
     A reaction is an event with what its handler sent and wrote. That stands in for code coverage,
     which would slow every run down, and differs between versions of Python.
     """
-    effects: dict[int, set[Hashable]] = {}
+    effects: defaultdict[int, list[Hashable]] = defaultdict(list)
     handled = []
     for _, seq, what, node, _, data, _, cause in trace.rows:
-        if what in ("deliver", "drop", "flight"):
-            effects.setdefault(cause, set()).add(signature(data))
-            if what == "deliver":
-                handled.append((seq, node, data.kind))
+        if what == "deliver":
+            effects[cause].append(signature(data))
+            handled.append((seq, node, data.kind))
         elif what == "write":
-            effects.setdefault(cause, set()).add(what)
+            effects[cause].append(what)
         elif what in ("timer", "start"):
             handled.append((seq, node, data if isinstance(data, str) else what))
-    last: dict[str, Hashable] = {}
+        elif what in ("drop", "flight"):
+            effects[cause].append(signature(data))
+    last: dict[str, Hashable] = dict.fromkeys(trace.nodes)
     pairs: set[Hashable] = set()
+    roles = trace.nodes
     for seq, node, event in handled:
-        reaction = (event, frozenset(effects.get(seq, ())))
-        pairs.add((trace.nodes[node], last.get(node), reaction))
+        reaction = (event, frozenset(effects[seq])) if seq in effects else event
+        pairs.add((roles[node], last[node], reaction))
         last[node] = reaction
     return pairs

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import replace
+from functools import cached_property
 from random import Random
 from string import digits
 from typing import Any, NamedTuple
@@ -13,7 +14,8 @@ from dsviz.check.explorer.swarm import on_link, on_node, with_permanent
 from dsviz.sim.faults import Cut, Delay, Fault, Loss, Restart
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
-from dsviz.trace import Message, Trace
+from dsviz.trace import Message, Trace, per_trace
+from dsviz.trace._message import FIRST_FIELD
 
 AFTERMATH = 100  # after a fault, in which the nodes are still recovering from it
 NO_DIGITS = str.maketrans("", "", digits)
@@ -46,36 +48,52 @@ class Target(NamedTuple):
 
 def signature(message: Message) -> tuple[Any, ...]:
     """Return a message's kind and Boolean fields, which tell a refusal from a grant."""
-    return message.kind, *[one for one in message.body.values() if one is True or one is False]
-
-
-def _targets(trace: Trace) -> list[Target]:
-    found, roles = [], {name: name.rstrip(digits) for name in trace.nodes}
-    for time, _, what, node, peer, data, info, _ in trace.rows:
-        if what == "deliver" and peer != node:
-            found.append(Target(info, peer, node, time, (roles[peer], *signature(data))))
-        elif what == "write":
-            file = str(data).translate(NO_DIGITS)[:4]
-            found.append(Target(time, node, None, time, (roles[node], "disk", file)))
+    found: tuple[Any, ...] = (message.kind,)
+    for one in message[FIRST_FIELD:]:
+        if one is True or one is False:
+            found += (one,)
     return found
 
 
-class Observed(NamedTuple):
-    """What a mutation needs to know of a run. `probes` are requests that may be repeated."""
+@per_trace
+def _targets(trace: Trace) -> list[Target]:
+    found, roles = [], {name: (name.rstrip(digits),) for name in trace.nodes}
+    new = tuple.__new__  # skips Target's Python constructor
+    for time, _, what, node, peer, data, info, _ in trace.rows:
+        if what == "deliver" and peer != node:
+            found.append(new(Target, (info, peer, node, time, roles[peer] + signature(data))))
+        elif what == "write":
+            file = str(data).translate(NO_DIGITS)[:4]
+            found.append(new(Target, (time, node, None, time, (*roles[node], "disk", file))))
+    return found
 
-    targets: list[Target]
-    probes: list[tuple[str, Op]]
-    responses: list[float]
-    trace: Trace
 
-    @classmethod
-    def of(cls, scenario: Scenario, trace: Trace, kinds: Sequence[str]) -> Observed:
-        """Return it for a run in which clients may repeat requests of these kinds."""
-        clients = [(name, one) for name, one in scenario.nodes.items() if isinstance(one, Client)]
-        probes = [(name, op) for name, one in clients for op in one.operations if op.f in kinds]
-        history = trace.history() if probes else ()
-        responses = sorted(op.return_ms for op in history if op.return_ms and op.f not in kinds)
-        return cls(_targets(trace), probes, responses, trace)
+class Observed:
+    """What a mutation needs to know of a run in which clients may repeat requests of some `kinds`.
+
+    Most runs are never mutated, so each part is computed when it is needed.
+    """
+
+    def __init__(self, scenario: Scenario, trace: Trace, kinds: Sequence[str]) -> None:
+        self.trace, self._kinds = trace, kinds
+        nodes = scenario.nodes.items()
+        self._work = [(name, one.operations) for name, one in nodes if isinstance(one, Client)]
+
+    @property
+    def targets(self) -> list[Target]:
+        """What a fault can be aimed at."""
+        return _targets(self.trace)
+
+    @cached_property
+    def probes(self) -> list[tuple[str, Op]]:
+        """The requests that may be repeated, with their clients."""
+        return [(name, op) for name, work in self._work for op in work if op.f in self._kinds]
+
+    @property
+    def responses(self) -> list[float]:
+        """When the other requests were answered."""
+        others = (op for op in self.trace.history() if op.f not in self._kinds)
+        return sorted(op.return_ms for op in others if op.return_ms)
 
 
 def mutated(model: FaultModel, plan: Plan, seen: Observed, random: Random) -> Plan:
@@ -87,7 +105,7 @@ def mutated(model: FaultModel, plan: Plan, seen: Observed, random: Random) -> Pl
         until = min(end_of(fault) + min(AFTERMATH, model.longest), plan.horizon)
     near = [target for target in seen.targets if since <= target.time <= until]
     style, changed = random.random(), None
-    if near and seen.probes and style < 0.15:
+    if style < 0.15 and near and seen.probes:
         changed = _with_probes(plan, seen, _by_type(near, random), random)
     elif plan.faults and style > 0.85:
         changed = _retimed(model, plan, seen, random)
@@ -224,18 +242,20 @@ def with_lost_kind(model: FaultModel, plan: Plan, seen: Observed, random: Random
     return plan._replace(faults=faults, change=("lost kind", first.type))
 
 
-def _by_request(trace: Trace) -> Iterator[Target]:
-    """Yield the messages, each typed by its kind and by that of the request that led to it.
+@per_trace
+def _by_request(trace: Trace) -> list[Target]:
+    """Return the messages, each typed by its kind and by that of the request that led to it.
 
     Reads and writes may send the same kind of message, and only one of them retry it.
     """
-    requests: dict[int, str | None] = {}
+    found, requests = [], dict[int, str | None]()
     for time, seq, what, node, peer, data, info, cause in trace.rows:
         is_request = what == "deliver" and trace.nodes[peer] == Client.role
         requests[seq] = data.kind if is_request else requests.get(cause)
         if what in ("deliver", "drop"):
-            at = info if what == "deliver" else trace.event(seq).sent_at
-            yield Target(at, peer, node, time, (data.kind, requests[seq]))
+            at = info if what == "deliver" else info[0]
+            found.append(Target(at, peer, node, time, (data.kind, requests[seq])))
+    return found
 
 
 def stretched(faults: Sequence[Fault], random: Random) -> tuple[Fault, ...]:

@@ -15,6 +15,7 @@ from dsviz.trace import Message, Trace
 
 NAME = "within budget"
 HEADER_BYTES = 20
+_BYTES, _COLLECTIONS = (bytes, bytearray), (tuple, list, set, frozenset)
 
 Classes = Mapping[str, type[Node]]
 
@@ -31,16 +32,16 @@ def size_of(value: Any) -> int:
     """Return the bytes that a value takes, as a compact binary encoding would need them."""
     if isinstance(value, str):
         return len(value.encode(errors="replace"))
-    if isinstance(value, bytes | bytearray):
+    if isinstance(value, _BYTES):
         return len(value)
     if value is None or isinstance(value, bool):
         return 1
     if isinstance(value, int):
         return max(4, ceil(value.bit_length() / 8))
-    if isinstance(value, Mapping):
-        return sum(size_of(key) + size_of(one) for key, one in value.items())
-    if isinstance(value, list | tuple | set | frozenset):
+    if isinstance(value, _COLLECTIONS):
         return sum(map(size_of, value))
+    if isinstance(value, Mapping):
+        return sum(map(size_of, value)) + sum(map(size_of, value.values()))
     return (
         8 if isinstance(value, float) else size_of(tuple(getattr(value, "__dict__", {}).values()))
     )

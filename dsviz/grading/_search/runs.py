@@ -36,7 +36,7 @@ class Search(BaseSearch):
         def attack(trace: Trace, step: int) -> Scenario | None:
             if step + 1 == len(recipe):
                 return None
-            seen = Observed.of(self.scenario(classes, plans[step]), trace, self.probes)
+            seen = Observed(self.scenario(classes, plans[step]), trace, self.probes)
             plans[step + 1 :] = [self.after(plans[step], seen, recipe[step + 1])]
             return self.scenario(classes, plans[-1])
 

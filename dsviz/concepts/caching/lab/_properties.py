@@ -13,7 +13,7 @@ from dsviz.concepts.caching.lab._cluster import PRICES, RESPONSE_MS, STALE_MS
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
-from dsviz.trace import Trace
+from dsviz.trace import Trace, per_trace
 from dsviz.trace._history import Operation
 
 REAL = "responses match the database"
@@ -27,6 +27,7 @@ QUERIES_PER_WRITE = 3  # the app server may delete before and after the commit, 
 BURST, BURST_MS = 5, 100
 
 
+@per_trace
 def _commits(trace: Trace) -> dict[tuple[str, str], float]:
     """Return when the database committed each (key, value). The initial prices come first."""
     times = dict.fromkeys(PRICES.items(), 0.0)
@@ -36,6 +37,7 @@ def _commits(trace: Trace) -> dict[tuple[str, str], float]:
     return times
 
 
+@per_trace
 def _calm_since(trace: Trace) -> float:
     """Return when the last fault ended. A delay lasts until its messages have arrived."""
     end = last_fault(trace)

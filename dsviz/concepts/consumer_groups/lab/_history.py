@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.consumer_groups.lab._cluster import SCRIPT, SESSION, SIZED, SMALL
-from dsviz.trace import Message, Trace
+from dsviz.trace import Message, Trace, per_trace
 
 _QUEUED = 500  # how long a message may wait in the coordinator's own queue, in ms
 
@@ -28,12 +28,10 @@ class Act(NamedTuple):
     cause: int = -1
 
 
+@per_trace
 def acts(trace: Trace) -> list[Act]:
     """Return what happened, in the order in which it happened. Messages count when they were sent
     and when they were handled."""
-    kept = trace.__dict__.get("_acts")
-    if kept is not None:
-        return kept
     found: list[tuple[tuple[float, int, int], Act]] = []
     place: dict[int, int] = {}  # of each event in the trace
     for index, event in enumerate(trace):
@@ -56,7 +54,6 @@ def acts(trace: Trace) -> list[Act]:
                 continue
             seen.add(act.seq)
         told.append(act)
-    trace.__dict__["_acts"] = told
     return told
 
 

@@ -24,7 +24,7 @@ from dsviz.grading.kit import Rule
 from dsviz.grading.kit.deeds import SENT
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
-from dsviz.trace import Trace
+from dsviz.trace import Trace, per_trace
 from dsviz.trace._history import Operation
 
 
@@ -45,6 +45,7 @@ class Added(NamedTuple):
         return amount if self.event["type"] == "deposited" else -amount - self.event["fee"]
 
 
+@per_trace
 def added(trace: Trace) -> list[Added]:
     """Return the events that the store has taken, in order."""
     messages = (row.data for row in trace if row.what in SENT and row.data.kind == "appended")

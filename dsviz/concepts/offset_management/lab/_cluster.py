@@ -12,7 +12,7 @@ from dsviz.grading.lab import Classes
 from dsviz.sim.network import Network
 from dsviz.sim.node import Node
 from dsviz.sim.scenario import Scenario
-from dsviz.trace import Message, Trace
+from dsviz.trace import Message, Trace, per_trace
 
 EVERY, SLOW = 8, 70  # ms: between two records; what one of them takes now and then
 WINDOW = 10  # so far above the lowest unfinished record nobody may begin another
@@ -153,6 +153,7 @@ def new_log(classes: Classes, seed: int, over: float) -> Scenario:
     return replace(made, name=NEW_LOG, nodes={**made.nodes, "log": log})
 
 
+@per_trace
 def records_of(trace: Trace) -> list[tuple[int, int]]:
     """Return the records of this run's log, and some that never came."""
     if trace.name == SHORT_LOG:

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from dsviz.check.verdict import Verdict, labeled
 from dsviz.grading.kit.deeds import SENT
 from dsviz.grading.kit.promises import broken
-from dsviz.trace import Message, Trace
+from dsviz.trace import Message, Trace, per_trace
 from dsviz.trace._history import Operation
 
 SIZE, ROOM, IN_FLIGHT = 4, 16, 3  # records in a batch and in the client; batches under way
@@ -35,6 +35,7 @@ class Batch(NamedTuple):
     retried: bool = False
 
 
+@per_trace
 def sent(trace: Trace, kind: str) -> list[Sent]:
     """Return the messages of a kind, each with when it was sent, in that order."""
     rows = (row for row in trace if row.what in SENT and row.data.kind == kind)
@@ -42,6 +43,7 @@ def sent(trace: Trace, kind: str) -> list[Sent]:
     return sorted(times, key=lambda one: (one[0], one[1].id))
 
 
+@per_trace
 def batches(trace: Trace) -> list[Batch]:
     """Return all batches, in the order in which they were first sent."""
     stored: dict[tuple[str, int], float] = {}
@@ -61,12 +63,14 @@ def batches(trace: Trace) -> list[Batch]:
     return found
 
 
+@per_trace
 def taken(trace: Trace) -> dict[str, float]:
     """Return when each record was let in, by its value."""
     asked = {event.data.id: event.data.value for event in trace.select("deliver", kind="write")}
     return {asked[msg.re]: at for at, msg in reversed(sent(trace, "returned")) if msg.re in asked}
 
 
+@per_trace
 def writes(trace: Trace) -> dict[str, Operation]:
     """Return the calls of send(), by the value of the record."""
     return {op.value: op for op in trace.history() if op.f == "write"}

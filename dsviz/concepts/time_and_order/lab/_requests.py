@@ -9,7 +9,7 @@ from typing import Any
 from dsviz.check.timeline import Step, timeline
 from dsviz.check.verdict import Verdict
 from dsviz.concepts.time_and_order.lab._cluster import SERVERS
-from dsviz.trace import Trace
+from dsviz.trace import Trace, per_trace
 
 
 @dataclass
@@ -63,6 +63,7 @@ class Request:
         return self.last.violation(name, said)
 
 
+@per_trace
 def requests(trace: Trace) -> list[Request]:
     """Return every request that reached a server, in the order of arrival."""
     found: dict[int, Request] = {}

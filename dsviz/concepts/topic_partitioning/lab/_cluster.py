@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import cache
 from random import Random
 from typing import Any
 
@@ -176,8 +177,13 @@ def shop_key(random: Random, places: tuple[int, ...]) -> str:
     """Return a key that hashes to these partitions in versions 1, 2 and 3."""
     while True:
         key = f"shop-{random.randrange(10_000)}"
-        if tuple(java(key, logs) for logs in LOGS.values()) == places:
+        if _places_of(key) == places:
             return key
+
+
+@cache
+def _places_of(key: str) -> tuple[int, ...]:
+    return tuple(java(key, logs) for logs in LOGS.values())
 
 
 class Takes(Node):

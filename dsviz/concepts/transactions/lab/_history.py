@@ -8,7 +8,7 @@ from math import inf
 from typing import Any
 
 from dsviz.sim.faults import Crash, PowerLoss
-from dsviz.trace import Event, Trace
+from dsviz.trace import Event, Trace, per_trace
 
 
 @dataclass
@@ -61,6 +61,7 @@ def sent(message: Event) -> float:
     return message.time if message.sent_at is None else message.sent_at
 
 
+@per_trace
 def exchanges(trace: Trace) -> list[tuple[Event, Event | None]]:
     """Return each request that reached the store, in order, with its reply if it got one."""
     events = trace.select(("deliver", "drop", "flight"))
@@ -75,6 +76,7 @@ def crashes(trace: Trace, since: float, until: float) -> bool:
     return any(isinstance(e.data, Crash | PowerLoss) and since <= e.time <= until for e in faults)
 
 
+@per_trace
 def attempts(trace: Trace) -> list[Attempt]:
     """Return all transactions: first those whose commit reached the store, in that order."""
     found: dict[str, Attempt] = {}
@@ -93,16 +95,21 @@ def attempts(trace: Trace) -> list[Attempt]:
             own = within(txn.writes, request.key)
             txn.reads.append(Read(request.key, getattr(reply.data, "rows", None), own, reply))
     history = sorted(found.values(), key=lambda txn: order.get(txn.name, inf))
-    for txn in history:
-        txn.first_read = _first_read(txn, history)
+    _note_first_reads(history)
     return history
 
 
-def _first_read(txn: Attempt, history: list[Attempt]) -> float:
-    reads = (read for other in history if other is not txn for read in other.reads)
-    tables = ((read.at, read.rows) for read in reads if isinstance(read.rows, Mapping))
-    times = (at for at, rows in tables if any(txn.wrote(*row) for row in rows.items()))
-    return min(times, default=inf)
+def _note_first_reads(history: list[Attempt]) -> None:
+    writers: dict[str, list[Attempt]] = {}
+    for txn in history:
+        for key in txn.writes:
+            writers.setdefault(key, []).append(txn)
+    for reader in history:
+        for read in (one for one in reader.reads if isinstance(one.rows, Mapping)):
+            for key, value in read.rows.items():
+                for txn in writers.get(key, ()):
+                    if txn.writes[key] == value and txn is not reader:
+                        txn.first_read = min(txn.first_read, read.at)
 
 
 def committed(history: list[Attempt]) -> list[Attempt]:

@@ -14,7 +14,7 @@ from dsviz.dives.ordering_service.lab._cluster import HOP, KNOWN
 from dsviz.grading.kit import Rule
 from dsviz.grading.kit.promises import broken
 from dsviz.grading.properties import no_errors
-from dsviz.trace import Message, Trace
+from dsviz.trace import Message, Trace, per_trace
 
 SEATS, LIMIT = 12, 120  # as the notebook gives them
 BEFORE = {"confirmed": "held", "released": "held", "refunded": "released"}
@@ -34,6 +34,7 @@ class Noted(NamedTuple):
     seat: str = "-"
 
 
+@per_trace
 def hall(trace: Trace) -> list[Noted]:
     """Return the events of the stream."""
     return [Noted(row.time, *row.data.split()) for row in trace.select("log", "store")]

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from dsviz.sim.node import Node
-from dsviz.trace import Message, Trace
+from dsviz.trace import Message, Trace, per_trace
 
 #: A page's title and its links.
 Page = tuple[str, tuple[str, ...]]
@@ -64,6 +64,7 @@ def fetches(trace: Trace) -> list[Fetch]:
     return list(found.values())
 
 
+@per_trace
 def served(trace: Trace) -> dict[str, Page]:
     """Return the pages that reached a server."""
     messages = [event.data for event in trace.select("deliver")]
