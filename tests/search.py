@@ -25,10 +25,12 @@ from marked import solution
 from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import last_hidden, step_runs
+from dsviz.grading._search.loading import Loader
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import lab_named, table
 from dsviz.grading.run import Runs, run_check
 from dsviz.grading.source import compiled, executed
+from dsviz.sim.garbage import garbage_seldom
 
 REFERENCE_TIMES, OTHER_TIMES = 20, 3
 
@@ -46,11 +48,12 @@ def correct_answers(lab):
     return {"reference": solution(lab).code()} | {answer.name: answer.code() for answer in others}
 
 
+@garbage_seldom()
 def find(lab, code, seed, share=1.0):
     """Return how many runs were made, and the search and the recipe of the one that failed."""
     codes, made = compiled(code), 0
     for search in lab._searches:
-        explorer = Explorer(search, lambda: executed(codes), seed)
+        explorer = Explorer(search, Loader(codes), seed)
         for _ in range(round(search.runs * share)):
             made += 1
             if not explorer.passes():

@@ -55,7 +55,7 @@ def graded(task: Task) -> dict[str, Any]:
     try:
         if task.sandboxed:
             require_full_sandbox()
-        result = grade(submission, at_once=1)
+        result = grade(submission, cores=1)
     except InfrastructureError as error:
         return about | not_graded(f"{error}; grade it again")
     except DsvizError as error:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, closing, contextmanager
 from functools import partial
 from typing import Any
@@ -14,22 +13,18 @@ from dsviz.grading._diagnosis.blame import Blame, with_classes
 from dsviz.grading._feedback.first_step import with_first_step
 from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading._notebook.python_version import refuse_if_too_new
-from dsviz.grading._search import Search
-from dsviz.grading._search.judging import Proposal, with_search
+from dsviz.grading._search.judging import with_search
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Check, Classes, Lab, Mark, Questions, Result
 from dsviz.grading.run import Runner, Runs, Stopped, bounded, run_check
-from dsviz.grading.sandbox._proposals import propose
-from dsviz.grading.sandbox.cpu import one_cpu
+from dsviz.grading.sandbox._proposals import Proposer
+from dsviz.grading.sandbox.cpu import one_cpu, usable_cores
 from dsviz.grading.sandbox.judge import Host
 from dsviz.grading.sandbox.nursery import InfrastructureError, Nursery, isolation
 from dsviz.grading.sandbox.pool import Pool
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import Submission, answers
 
-# Checks that are run at the same time. A second thread mostly waits for the interpreter lock, and
-# repeats runs that the first has not finished yet.
-AT_ONCE = 1
 _REVIEW = "An instructor should review this grade, because a check could not judge one of the runs"
 _INCOMPLETE = (
     "An instructor should review this grade, because the search for bugs is incomplete: the code "
@@ -43,42 +38,30 @@ Progress = Callable[[int, int], None]
 def grade(
     submission: Submission,
     progress: Progress | None = None,
-    at_once: int = AT_ONCE,
+    cores: int | None = None,
     _start: Callable[[Mapping[str, str]], Nursery] = Nursery,
 ) -> Result:
-    """Return what a submission is worth, with `at_once` checks running at the same time.
+    """Return what a submission is worth, using `cores` processors, by default all.
 
     Raises `nursery.InfrastructureError` when the machine does not let it judge; that is no mark.
     Nor is `versions.NewerPythonError`.
     """
     lab = submission.lab
     checks = [check for check in lab.checks if check.points]
-    left = iter(enumerate(checks))  # shared: each thread takes the next one
-    marks: dict[int, Mark] = {}
+    marks: list[Mark] = []
     runs, pool = Runs(), Pool(_start)
     author = sandboxed_author(submission, pool)
-
-    def work() -> None:
-        with Bench(submission, runs, author, _start=_start) as bench:
-            for place, check in left:
-                marks[place] = bench.mark(check)
+    searches = Proposer(lab, partial(_start, submission.code()), cores or usable_cores())
+    with closing(pool):
+        with closing(searches), Bench(submission, runs, author, True, _start, searches) as bench:
+            for check in checks:
+                marks.append(bench.mark(check))
                 if progress is not None:
                     progress(len(marks), len(checks))
-
-    with closing(pool):
-        with ThreadPoolExecutor(at_once) as threads:
-            # This thread works too, because only it can be interrupted.
-            others = [threads.submit(work) for _ in range(min(at_once, len(checks)) - 1)]
-            try:
-                work()
-            finally:
-                list(left)  # leaves the others no further check
-            for future in others:
-                future.result()
         answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
         without_cause = Reporter(submission.code(), lambda failure: None)
         with Bench(submission, runs, without_cause, _start=_start) as bench:
-            told = with_first_step(lab, [marks[place] for place in sorted(marks)], bench.mark)
+            told = with_first_step(lab, marks, bench.mark)
         # For its credit, a step only has to pass or fail.
         with Bench(submission, runs, explain=False, _start=_start) as bench:
             result = scored(lab, told, answered, bench.mark)
@@ -147,8 +130,10 @@ class Bench:
         author: Reporter | None = None,
         explain: bool = True,
         _start: Callable[[Mapping[str, str]], Nursery] = Nursery,
+        _searches: Proposer | None = None,
     ) -> None:
         self._start = _start
+        self._searches = _searches or Proposer(submission.lab, partial(_start, submission.code()))
         self._explain = explain
         self._author = sandboxed_author(submission) if author is None else author
         self._submission = submission
@@ -163,16 +148,10 @@ class Bench:
         if missing is not None:
             return check.failed(f"{missing}.")
         try:
-            return with_search(lab, check, self._marked, self._proposed)
+            return with_search(lab, check, self._marked, self._searches)
         except InfrastructureError:
             self._end()  # and once more: a machine has its moments
-            return with_search(lab, check, self._marked, self._proposed)
-
-    def _proposed(self, search: Search) -> Proposal:
-        lab = self._submission.lab
-        with closing(self._start(self._submission.code())) as nursery:
-            # The process learns this seed, so it is not the one that the judge's sample uses.
-            return propose(nursery, lab, search, lab.hidden_seeds[-1])
+            return with_search(lab, check, self._marked, self._searches)
 
     def _marked(self, check: Check) -> Mark:
         lab = self._submission.lab
@@ -224,7 +203,8 @@ class Bench:
 
     def __exit__(self, *_: object) -> None:
         try:
-            self._end()
+            with closing(self._searches):
+                self._end()
         finally:
             self._processor.__exit__(None, None, None)
 

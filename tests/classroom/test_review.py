@@ -26,7 +26,7 @@ def graded(tmp_path, monkeypatch):
     def run(is_slow=True, reviewed=()):
         made = []
 
-        def grade(submission, at_once):
+        def grade(submission, cores):
             made.append(submission.lab._thorough)
             is_cut = is_slow and "# busy" in submission.cells["numbers"]
             mark = Mark("hidden", 10 - is_cut, 10, "passed.", holds=True, _incomplete=is_cut)

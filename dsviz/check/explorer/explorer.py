@@ -11,7 +11,6 @@ from dsviz.check.explorer.crash_points import CrashPoint, crash_points, stopped_
 from dsviz.check.explorer.model import STOPS
 from dsviz.check.explorer.mutations import Observed, Plan, signature
 from dsviz.check.explorer.recipes import LONGEST_RECIPE, SEEDS, Classes, Recipe, Search
-from dsviz.sim.garbage import garbage_seldom
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
 
@@ -36,7 +35,10 @@ class _Entry:
 
 
 class Explorer:
-    """One search under way. `load` returns the classes for a run, and `recipe` is the next run."""
+    """One search under way. `load` returns the classes for a run, and `recipe` is the next run.
+
+    Make its runs inside `garbage_seldom`, or the collector visits every trace several times.
+    """
 
     def __init__(
         self, search: Search, load: Callable[[], Classes], seed: int, judge: Judge
@@ -50,7 +52,6 @@ class Explorer:
         self._can_stop, self._made = bool(search.model.options(STOPS)), 0
         self.recipe, self._plan = self._new()
 
-    @garbage_seldom()
     def passes(self) -> bool:
         """Make the next run. If it passes, choose the one after it."""
         search, plan = self._search, self._plan
@@ -135,7 +136,7 @@ class Explorer:
 
 
 def _stream(search: Search, seed: int) -> Random:
-    return Random(f"{seed}/search/{search.name}")
+    return Random(f"{seed}/search/{search.name}{search.part or ''}")
 
 
 def long_recipes(search: Search, seed: int) -> list[Recipe]:

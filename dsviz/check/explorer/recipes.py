@@ -74,6 +74,7 @@ class Search:
     start_share: float = 1 / 3  # of the new runs
     mutation: Callable[[FaultModel, Plan, Observed, Random], Plan] = mutated
     storm_share: float = 0.1  # of the other new runs
+    part: int = 0  # each part of a longer search makes other runs
 
     @property
     def is_long(self) -> bool:

@@ -15,6 +15,7 @@ from dsviz.check.explorer.timing import observe
 from dsviz.check.random_search._handlers import Handlers
 from dsviz.check.random_search._job import Job, Seen, naming_the_run
 from dsviz.check.verdict import holds_for_any_workload
+from dsviz.sim.garbage import garbage_seldom
 from dsviz.sim.kernel import Kernel
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import CLIENT_EVENTS, Trace
@@ -73,11 +74,12 @@ class Guided:
         )
         explorer = Explorer(search, dict, self.seeds[0], judge)
         is_passing = first.verdict is None
-        for _ in range(len(self.seeds) - 1 if is_passing else 0):
-            is_passing = explorer.passes()
-            yield made.pop()
-            if not is_passing:
-                return
+        with garbage_seldom():
+            for _ in range(len(self.seeds) - 1 if is_passing else 0):
+                is_passing = explorer.passes()
+                yield made.pop()
+                if not is_passing:
+                    return
 
     def _seed(self, number: int) -> int:
         """A function that makes the scenario gets only the user's own seeds."""

@@ -14,7 +14,8 @@ from dsviz.grading._search.runs import Search, crash_sample, sample
 from dsviz.grading.lab import Check, Lab, Mark, with_classes_named
 
 SAMPLE = 8  # recipes of a lab that the judge always runs itself
-THOROUGH = 10  # times the normal number of runs
+THOROUGH = 3  # times the normal number of runs, in each further part of a thorough search
+PARTS = 3
 FALLBACK = 4  # if a search does not finish, the judge runs one recipe for so many of its runs
 MOST_FAILURES = 3  # without a breach; each may have meant waiting for an endless loop
 
@@ -27,9 +28,10 @@ class Proposal(NamedTuple):
 
 
 def thorough_lab(lab: Lab) -> Lab:
-    """Return a lab whose searches make the same runs, and then go on."""
-    searches = tuple(replace(one, runs=THOROUGH * one.runs) for one in lab._searches)
-    return replace(lab, _searches=searches, _thorough=True)
+    """Return a lab with further searches after its own, which can run side by side."""
+    parts = [(part, one) for part in range(1, 1 + PARTS) for one in lab._searches]
+    further = (replace(one, runs=THOROUGH * one.runs, part=part) for part, one in parts)
+    return replace(lab, _searches=(*lab._searches, *further), _thorough=True)
 
 
 def last_hidden(lab: Lab) -> Check | None:
@@ -77,16 +79,11 @@ class _Searches:
         self.runs, self.is_incomplete = 0, False
 
     def marks(self) -> Iterator[Mark]:
-        """Yield a mark for each batch of runs. A thorough grade begins with the normal one."""
+        """Yield a mark for each batch of runs."""
         lab = self._lab
         yield from map(self._run, step_runs(lab, self._check))
-        passes = [lab._searches]
-        if lab._thorough:
-            passes.insert(0, tuple(replace(one, runs=one.runs // THOROUGH) for one in passes[0]))
-        for searches in passes:
-            self.runs = 0
-            for search in searches:
-                yield from self._of(search)
+        for search in lab._searches:
+            yield from self._of(search)
 
     def _of(self, search: Search) -> Iterator[Mark]:
         seeds = self._lab.hidden_seeds
@@ -99,8 +96,8 @@ class _Searches:
             self.runs += search.runs - mark._cut_short
             yield mark
             return
-        if not (search.is_extreme and finished):  # the other searches' samples guard that result
-            count = -(-SAMPLE // sum(not one.is_extreme for one in self._lab._searches))
+        if _is_sampled(search) or not finished:
+            count = -(-SAMPLE // sum(map(_is_sampled, self._lab._searches)))
             yield self._replayed(search, [*filter(None, [recipe]), *sample(seeds[0], count)])
         if finished:
             self.runs += search.runs
@@ -108,7 +105,8 @@ class _Searches:
         # The search crashed, was too slow, or saw a failure that the judge does not.
         count = search.runs // FALLBACK
         crashes = count // 3 if search.model.options(STOPS) else 0
-        recipes = sample(seeds[0] + 1, count - crashes) + crash_sample(seeds[0], crashes)
+        seed = seeds[0] + search.part
+        recipes = sample(seed + 1, count - crashes) + crash_sample(seed, crashes)
         mark = self._replayed(search, recipes)
         self.runs += 2 * (count - mark._cut_short)
         self.is_incomplete = True
@@ -118,6 +116,11 @@ class _Searches:
         mark = self._run(search.replaying(self._check, recipes))
         self.is_incomplete |= bool(mark._cut_short)
         return mark
+
+
+def _is_sampled(search: Search) -> bool:
+    """The samples of these searches also guard the results of the others."""
+    return not (search.is_extreme or search.part)
 
 
 def step_runs(lab: Lab, check: Check, only: str | None = None) -> Iterator[Check]:

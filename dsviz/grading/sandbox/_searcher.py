@@ -9,6 +9,8 @@ import marshal
 import os
 import random
 import sys
+from collections.abc import Iterator
+from dataclasses import replace
 from importlib import import_module
 from importlib.machinery import ModuleSpec
 from types import ModuleType
@@ -37,33 +39,32 @@ class _Importer:
 
 
 class Searcher:
-    """One search of a submission's cells."""
+    """Makes searches of a submission's cells, one after another."""
 
-    def __init__(
-        self,
-        cells: dict[str, str],
-        modules: dict[str, bytes],
-        module: str,
-        name: str,
-        seed: int,
-    ) -> None:
+    def __init__(self, cells: dict[str, str], modules: dict[str, bytes], module: str) -> None:
         os.environ["DSVIZ_HANDLER_SECONDS"] = "0"  # the judge ends a handler that hangs
         stub = sys.modules.pop("dsviz")
         sys.meta_path.insert(0, _Importer(modules))
         vars(import_module("dsviz.content._wording"))["blank"] = True
-        search = next(one for one in import_module(module).SEARCHES if one.name == name)
+        self._searches = {one.name: one for one in import_module(module).SEARCHES}
         source = import_module("dsviz.grading.source")
-        explorer = import_module("dsviz.grading._search.explorer").Explorer
+        self._explorer = import_module("dsviz.grading._search.explorer").Explorer
+        self._loader = import_module("dsviz.grading._search.loading").Loader
+        self._garbage_seldom = import_module("dsviz.sim.garbage").garbage_seldom
         # The cells import the same few names as in a node's process, but from these modules.
         vars(stub).update(source.GIVEN)
         sys.modules["dsviz"] = stub
-        codes = source.compiled(cells)
-        random.seed(seed)
-        self._explorer = explorer(search, lambda: source.executed(codes), seed)
-        self._begun = False
+        self._codes = source.compiled(cells)
 
-    def answer(self) -> dict[str, Any]:
-        """Make the run that was announced last. Announce the next one, if this one passed whole."""
-        passed = not self._begun or (self._explorer.passes() and not self._explorer.cut_short)
-        self._begun = True
-        return {"next": self._explorer.recipe if passed else None}
+    def recipes(self, name: str, part: int, runs: int, seed: int) -> Iterator[Any]:
+        """Announce each run before it is made, and one more. Yield None if one does not pass."""
+        search = replace(self._searches[name], part=part)
+        random.seed(seed)
+        explorer = self._explorer(search, self._loader(self._codes), seed)
+        with self._garbage_seldom():
+            yield explorer.recipe
+            for _ in range(runs):
+                if not explorer.passes() or explorer.cut_short:
+                    yield None
+                    return
+                yield explorer.recipe

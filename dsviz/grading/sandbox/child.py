@@ -42,7 +42,7 @@ from dsviz.grading.sandbox.system_calls import hide_memory, refuse_calls  # noqa
 
 MEMORY = 512 * 1024 * 1024  # bytes of address space of a node's process
 CPU_S = 120  # in all runs of a check; the judge's own limits are tighter
-_SEARCH_CPU_S = 3600  # a thorough search makes all its runs in one process
+_SEARCH_CPU_S = 3600  # one process may make all the searches of a thorough grade
 FILES = 16  # open at once
 PIECE = 65_536  # bytes read at once
 HOLD_S = 0.02  # how long answers may be held back
@@ -70,8 +70,9 @@ def serve(
             for event in events:
                 what, run, _, _, _, details = event
                 if what == "search":
-                    searcher = searcher or Searcher(cells, *details)
-                    channel.sendall(wire.dump(searcher.answer()))
+                    searcher = searcher or Searcher(cells, *details[0])
+                    for recipe in searcher.recipes(*details[1]):
+                        channel.sendall(wire.dump({"next": recipe}))
                     continue
                 if what == "start":
                     lives = {old: life for old, life in lives.items() if old >= details["oldest"]}

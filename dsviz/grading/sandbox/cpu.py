@@ -18,6 +18,11 @@ _used: Counter[int] = Counter()  # how many threads of this process are bound to
 _worker: int | None = None
 
 
+def usable_cores() -> int:
+    """Return how many processors this process may use."""
+    return len(getattr(os, "sched_getaffinity", lambda _: range(os.cpu_count() or 1))(0))
+
+
 def as_worker(number: int) -> None:
     """Make this process the `number`th of several graders, which then use different processors.
 

@@ -333,13 +333,13 @@ class Channel:
         """Return the answers to what was sent. Raises Stopped when they do not come in time."""
         return [as_answer(line) for line in self.lines(count)]
 
-    def lines(self, count: int) -> list[bytes]:
-        """Return the answers as they were written. Raises Stopped like `answers`."""
+    def lines(self, count: int, most: int = 0) -> list[bytes]:
+        """Return `count` answers as they were written, or up to `most`. Raises like `answers`."""
         try:
             found = self._patient()
             while len(found) < count:
                 found += self._patient()
-            if len(found) > count:
+            if len(found) > max(count, most):
                 raise wire.WireError("more replies than were requested")
         except (TimeoutError, BlockingIOError):
             self._hangs()

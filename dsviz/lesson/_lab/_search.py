@@ -18,6 +18,7 @@ from dsviz.grading.sandbox._sleep import refusing_sleep
 from dsviz.lesson import _frontend
 from dsviz.lesson._lab._check import RecordedResult, counterexample_player, diagnosis
 from dsviz.lesson._lab._wording import search_outcome
+from dsviz.sim.garbage import garbage_seldom
 
 UPDATES = 100  # of a page's progress bar
 
@@ -28,7 +29,7 @@ def show_search(lab: Lab, checked: CheckedCode, seed: int) -> Any:
     if check is None or not lab._searches:
         raise DsvizError(f"lab {lab.slug} has no search")
     explorers = [(one, Explorer(one, lambda: classes, seed)) for one in lab._searches]
-    with refusing_sleep(classes.values()):
+    with refusing_sleep(classes.values()), garbage_seldom():
         made, replay = _first_failure(check, explorers, seed)
     replay = replay or _failed_step(lab, check, classes)
     if replay is None:

@@ -3,6 +3,7 @@
 import marshal
 from contextlib import closing
 from dataclasses import replace
+from functools import partial
 
 import pytest
 from labtools import answers
@@ -13,7 +14,7 @@ from dsviz.concepts.caching.lab._situations import READS
 from dsviz.grading._search.judging import FALLBACK, THOROUGH, last_hidden
 from dsviz.grading.grade import mark
 from dsviz.grading.lab import all_labs, lab_named
-from dsviz.grading.sandbox._proposals import LIMIT_S, module_of, modules_for, propose
+from dsviz.grading.sandbox._proposals import LIMIT_S, Proposer, module_of, modules_for
 from dsviz.grading.sandbox.nursery import Nursery
 from dsviz.grading.submission import Submission
 
@@ -50,8 +51,8 @@ def tampering(cells, statement):
 
 
 def proposal(cells, search=LAB._searches[0]):
-    with closing(Nursery(Submission(FULL, cells).code())) as nursery:
-        return propose(nursery, FULL, search, FULL.hidden_seeds[-1])
+    with closing(Proposer(FULL, partial(Nursery, Submission(FULL, cells).code()))) as propose:
+        return propose(search)
 
 
 def marked(cells):
