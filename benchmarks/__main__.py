@@ -14,6 +14,7 @@ from benchmarks.growth import growth, plot
 from benchmarks.judging import long, recorded
 from benchmarks.pictures import pictures
 from benchmarks.player import player
+from benchmarks.releases import releases
 from benchmarks.searching import hunts, searches
 from benchmarks.simulating import memory, simulators
 from benchmarks.table import Row, printed, store
@@ -32,11 +33,12 @@ PARTS: dict[str, Callable[[bool, int, bool], list[Row]]] = {
     "player": lambda quick, pairs, peers: player(quick),
     "web": lambda quick, pairs, peers: web(quick),
     "grading": lambda quick, pairs, peers: classes(10 if quick else 40, peers),
+    "releases": lambda quick, pairs, peers: releases(quick),
     "capstone": capstone,
     "growth": lambda quick, pairs, peers: growth(quick, pairs),
 }
-#: Takes an hour: `make bench ARGS=grading`.
-ON_REQUEST = ("grading",)
+#: These take up to an hour each: `make bench ARGS=grading`.
+ON_REQUEST = ("grading", "releases")
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from benchmarks.__main__ import PARTS
+from benchmarks.__main__ import ON_REQUEST, PARTS
 
 ROOT = Path(__file__).resolve().parents[1]
 KEYS = {"name", "unit", "ours", "peer", "ratio", "goal", "ok", "note"}
@@ -21,7 +21,7 @@ def bench(tmp_path_factory: pytest.TempPathFactory) -> tuple[str, list[dict], Pa
     folder = tmp_path_factory.mktemp("bench")
     out = folder / "bench.json"
     command = [sys.executable, "-m", "benchmarks", "--quick", "--ours-only", "--out", str(out)]
-    apart = ("player", "web", "grading")  # a browser, classes
+    apart = ("player", "web", *ON_REQUEST)  # a browser, and what takes many minutes
     command += [part for part in PARTS if part not in apart]
     run = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=120)
     assert run.returncode == 0, run.stderr

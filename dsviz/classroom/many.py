@@ -13,7 +13,7 @@ import hmac
 import json
 import os
 import signal
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from concurrent.futures import BrokenExecutor, Executor, ProcessPoolExecutor, as_completed
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -26,6 +26,7 @@ from typing import Any
 from dsviz._files import write_atomically
 from dsviz.classroom.feedback import page
 from dsviz.classroom.packed import CannotUnpack
+from dsviz.classroom.progress import with_progress
 from dsviz.classroom.students import NoNotebook, handed_in, notebook_at, plain_name
 from dsviz.classroom.work import Task, graded, not_graded
 from dsviz.errors import DsvizError
@@ -38,7 +39,6 @@ from dsviz.grading.submission import parsed
 from dsviz.grading.variant import variant
 
 Row = dict[str, Any]
-Told = Callable[[Row], None]  # is told each row as soon as it is there
 
 
 @dataclass(frozen=True)
@@ -121,12 +121,12 @@ def grade_folder(
     out: Path,
     executor: Executor,
     settings: Settings | None = None,
-    told: Told = lambda row: None,
+    jobs: int | None = None,
 ) -> list[Row]:
     """Grade what was `found` below `root`; return the rows in order, and store all of it in `out`.
 
     `out` gets ``results/`` (one JSON a notebook, by which a second run goes on) and ``feedback/``
-    (one page a notebook).
+    (one page a notebook). With the number of the executor's `jobs`, say how long it will take.
     """
     settings = settings or Settings()
     rows: dict[int, Row] = {}
@@ -140,10 +140,10 @@ def grade_folder(
                 waiting[place] = (task, key)
                 continue
         rows[place] = store(out, key, task) if done is None else done | {"file": task.file}
-        told(rows[place])
-    for place, row in _run(waiting, executor):
+    results = _run(waiting, executor)
+    tasks = [task for task, _ in waiting.values()]
+    for place, row in with_progress(results, tasks, jobs) if jobs else results:
         rows[place] = store(out, waiting[place][1], row)
-        told(rows[place])
     return [rows[place] for place in sorted(rows)]
 
 
@@ -274,6 +274,12 @@ def _as_worker(last_number: Synchronized[int]) -> None:
         os._exit(1)
 
     Thread(target=follow, daemon=True).start()
+
+
+def jobs_of(executor: Executor, local_jobs: int) -> int:
+    """Return how many notebooks an executor of `executor_of` grades at once."""
+    client = getattr(executor, "_client", None)
+    return local_jobs if client is None else max(1, sum(client.nthreads().values()))
 
 
 @contextmanager

@@ -10,8 +10,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from tqdm import tqdm
-
 from dsviz._prose import counted
 from dsviz.classroom import outputs
 from dsviz.classroom._matching import people_of
@@ -20,10 +18,11 @@ from dsviz.classroom._record import Graded, Record
 from dsviz.classroom.course import SECRET, secret_in
 from dsviz.classroom.gradebook import Choices, Gradebook
 from dsviz.classroom.layout import Entry, collect
-from dsviz.classroom.many import Row, Settings, executor_of, grade_folder, is_set_by_hand
+from dsviz.classroom.many import Row, Settings, executor_of, grade_folder, is_set_by_hand, jobs_of
 from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import class_folder
 from dsviz.errors import DsvizError
+from dsviz.grading.sandbox.cpu import usable_cores
 from dsviz.grading.sandbox.isolation import lacking
 from dsviz.grading.sandbox.nursery import _require_sandbox
 from dsviz.grading.variant import make_secret
@@ -80,7 +79,7 @@ def grade_class(folders: Sequence[Path], options: Options) -> int:
 
     rows: list[Row] = []
     lines: list[str] = []
-    jobs = options.jobs or _processors()
+    jobs = options.jobs or usable_cores()
     try:
         with executor_of(options.executor, jobs, sandboxed=not options.no_sandbox) as executor:
             if options.quick:
@@ -94,10 +93,9 @@ def grade_class(folders: Sequence[Path], options: Options) -> int:
             reviewed = {r.row["key"]: r.row for r in record.results if is_set_by_hand(r.row)}
             settings = Settings(secret, not options.quick, not options.no_sandbox, reviewed)
             work = [(entry.submitter.label, entry.path) for entry in entries]
-            with tqdm(total=len(work), unit="notebook", disable=None) as bar:  # only on a terminal
-                rows = grade_folder(
-                    work, base, record.folder, executor, settings, lambda _: bar.update()
-                )
+            rows = grade_folder(
+                work, base, record.folder, executor, settings, jobs_of(executor, jobs)
+            )
             if options.questions:
                 lines += write_sheets(rows, base, record.folder, executor, settings)
     except KeyboardInterrupt:
@@ -137,10 +135,6 @@ def _check(options: Options) -> None:
                 f"{given} is in the folder of the results; pass an export of your gradebook, from "
                 "another folder"
             )
-
-
-def _processors() -> int:
-    return len(getattr(os, "sched_getaffinity", lambda _: range(os.cpu_count() or 1))(0))
 
 
 def _course_secret(folders: Sequence[Path]) -> Path:

@@ -11,7 +11,7 @@ from marked import solution
 from search import find
 
 from dsviz.concepts.caching.lab._situations import READS
-from dsviz.grading._search.judging import FALLBACK, THOROUGH, last_hidden
+from dsviz.grading._search.judging import FALLBACK, THOROUGH, last_hidden, thorough_lab
 from dsviz.grading.grade import mark
 from dsviz.grading.lab import all_labs, lab_named
 from dsviz.grading.sandbox._proposals import LIMIT_S, Proposer, module_of, modules_for
@@ -140,5 +140,31 @@ def test_no_module_that_is_sent_has_a_question(lab):
 @pytest.mark.parametrize("lab", all_labs().values(), ids=list(all_labs()))
 def test_the_search_starts_without_the_labs_text_files(lab):
     """A search that cannot start fails no grade, so nothing else would notice."""
-    with closing(Nursery(solution(lab).code())) as nursery:
-        assert propose(nursery, lab, replace(lab._searches[0], runs=1), 1).finished
+    with closing(Proposer(lab, partial(Nursery, solution(lab).code()))) as propose:
+        assert propose(replace(lab._searches[0], runs=1)).finished
+
+
+def test_the_number_of_cores_changes_no_proposal():
+    short = replace(FULL, _searches=tuple(replace(one, runs=25) for one in FULL._searches[:4]))
+    lab, code = thorough_lab(short), Submission(FULL, wrong("does_not_wait_for_deleted")).code()
+    found = []
+    for cores in (1, 3):
+        with closing(Proposer(lab, partial(Nursery, code), cores)) as propose:
+            found.append([propose(one) for one in lab._searches[:8]])
+    assert found[0] == found[1]
+    assert {one.finished for one in found[0]} == {True, False}
+
+
+def test_searches_that_are_not_needed_end_with_the_grade():
+    started = []
+
+    def start():
+        started.append(Nursery(solution(FULL).code()))
+        return started[-1]
+
+    endless = replace(FULL._searches[0], runs=10**6)
+    lab = replace(FULL, _searches=(LAB._searches[0], *(replace(endless) for _ in range(5))))
+    with closing(Proposer(lab, start, 2)) as propose:
+        assert propose(lab._searches[0]).finished
+    assert 1 <= len(started) <= 2
+    assert all(one._process is None for one in started)
