@@ -8,7 +8,7 @@ from typing import Any
 
 from dsviz.check.words import described
 from dsviz.errors import DsvizError, listed
-from dsviz.trace._history import Operation
+from dsviz.trace._history import Operation, new_operation
 
 State = Hashable
 Step = Callable[[State, str, Any, Any, str], tuple[bool, State]]
@@ -185,4 +185,4 @@ def _frozen(op: Operation, nothing: Any) -> Operation:
     if value is op.value and result is op.result and key is op.key:
         return op
     where = (op.invoked, op.returned, op.status, result, op.call_ms, op.return_ms)
-    return Operation(op.id, op.process, op.f, key, value, *where)
+    return new_operation(op.id, op.process, op.f, key, value, *where)

@@ -58,9 +58,9 @@ def fitting(operations: Iterable[Operation]) -> Model:
     ops = list(operations)
     used = {op.f for op in ops}
     if used <= {"read", "write"}:
-        return register()
+        return _REGISTER
     if used <= {"read", "write", "cas"}:
-        return cas_register()
+        return _CAS_REGISTER
     read = any(op.f in READS and op.result == "" for op in ops)
     written = any(op.f in WRITES and op.value == "" for op in ops)
     return key_value("" if "append" in used or (read and not written) else None)
@@ -181,3 +181,7 @@ def _cut(state: Any, pieces: dict[Any, None]) -> list[State]:
         texts = (p for p in pieces if isinstance(p, str) and p)
         shorter += [state[: -len(p)] for p in texts if state.endswith(p)]
     return shorter
+
+
+# Made once, because a search asks for one of them for each of its thousands of runs.
+_REGISTER, _CAS_REGISTER = register(), cas_register()

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, make_dataclass
+from operator import attrgetter
 from typing import Any
 
 from dsviz.errors import DsvizError
@@ -38,6 +39,19 @@ class Operation:
         return f"{self.process} {request_text(self.f, self.key, self.value)}{got}{outcome}"
 
 
+_Unfrozen = make_dataclass("_Unfrozen", Operation.__slots__, slots=True, repr=False, eq=False)
+
+
+def new_operation(*fields: Any) -> Operation:
+    """Return ``Operation(*fields)``, given all its fields, in a third of the time.
+
+    A frozen dataclass makes a call to set each field, so this fills a class with the same slots.
+    """
+    op = _Unfrozen(*fields)
+    op.__class__ = Operation
+    return op
+
+
 def request_text(f: str, key: Any, value: Any, say: Callable[[Any], str] = str) -> str:
     """Return what a client asks for: ``read x``, ``write x = v1``, ``write 3``, ``transfer A B 5``.
 
@@ -56,13 +70,16 @@ class History(Sequence[Operation]):
     """Operations in the order in which they were invoked."""
 
     def __init__(self, operations: Iterable[Operation]) -> None:
-        self.operations = tuple(sorted(operations, key=lambda op: op.invoked))
+        self.operations = tuple(sorted(operations, key=attrgetter("invoked")))
 
     def __len__(self) -> int:
         return len(self.operations)
 
     def __getitem__(self, index):
         return self.operations[index]
+
+    def __iter__(self) -> Iterator[Operation]:
+        return iter(self.operations)
 
     def __repr__(self) -> str:
         return f"History({len(self)} operations)"
@@ -93,18 +110,15 @@ class History(Sequence[Operation]):
 
         Raises DsvizError naming the line that is not an event of a history.
         """
+        lines = enumerate(text.splitlines(), 1)
+        return cls.from_events((n, _event(line, n)) for n, line in lines if line.strip())
+
+    @classmethod
+    def from_events(cls, events: Iterable[tuple[int, dict[str, Any]]]) -> History:
+        """The same for lines that are parsed already, each with its number."""
         builder = HistoryBuilder()
-        for number, line in enumerate(text.splitlines(), 1):
-            if not line.strip():
-                continue
-            try:
-                event = json.loads(line)
-                kind, op = event["type"], event["op"]
-            except (ValueError, KeyError, TypeError) as error:
-                raise DsvizError(
-                    f"line {number} is not an event of a history ({error}); each line needs "
-                    'the fields "type", "op" and "process"'
-                ) from None
+        for number, event in events:
+            kind, op = event["type"], event["op"]
             try:
                 if kind == "invoke":
                     builder.invoke(
@@ -120,6 +134,18 @@ class History(Sequence[Operation]):
             except (KeyError, TypeError, DsvizError) as error:
                 raise DsvizError(f"line {number}: {error}") from None
         return builder.history()
+
+
+def _event(line: str, number: int) -> dict[str, Any]:
+    try:
+        event = json.loads(line)
+        _ = event["type"], event["op"]
+    except (ValueError, KeyError, TypeError) as error:
+        raise DsvizError(
+            f"line {number} is not an event of a history ({error}); each line needs "
+            'the fields "type", "op" and "process"'
+        ) from None
+    return event
 
 
 def _time(ms: float | None) -> dict[str, float]:
@@ -156,7 +182,7 @@ class HistoryBuilder:
         returned = None if status == "info" else self._position
         self._position += 1
         self._done.append(
-            Operation(
+            new_operation(
                 number, process, f, key, value, invoked, returned, status, result, call_ms, ms
             )
         )
