@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import Any
 
 _TOKEN = re.compile(
@@ -22,10 +23,13 @@ _TOKEN = re.compile(
     re.VERBOSE | re.DOTALL,
 )
 _SPACE = re.compile(r"(?:[\s,]++|;[^\n]*+)*+")
+# Most of a history is atoms, which are read many at once: up to a bracket, or else to a space.
+_ATOM_RUN = re.compile(r"""([^;\[\](){}"\\#]*)(?:([\])}])|(?=[\[({"])|(?<=[\s,]))|""")
 _ATOMS = {"nil": None, "true": True, "false": False}
 _CLOSING = {"[": "]", "(": ")", "{": "}", "#{": "}"}
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", '"': '"', "\\": "\\"}
 _CHARS = {"newline": "\n", "space": " ", "tab": "\t", "return": "\r"}
+_SCALARS = frozenset({str, int, float, bool, type(None)})
 _DEEPEST = 50
 
 
@@ -79,7 +83,9 @@ def first_symbol(value: Any) -> Symbol | None:
     if isinstance(value, dict):
         value = tuple(value.items())
     if isinstance(value, (tuple, frozenset)):
-        return next(filter(None, map(first_symbol, value)), None)
+        for part in value:
+            if type(part) not in _SCALARS and (symbol := first_symbol(part)):
+                return symbol
     return value if isinstance(value, Symbol) else None
 
 
@@ -106,7 +112,10 @@ def each(text: str, loose: bool = False) -> Iterator[tuple[int, Any]]:
             if around and token == _CLOSING[around] and kind == "close":
                 at, around = after, ""
                 continue
-            value, at = first(text, at, loose)
+            if kind == "open":
+                value, at = _collection(token, text, after, 0, loose)
+            else:
+                value, at = first(text, at, loose)
         except ValueError as error:
             raise Unreadable(line, error) from None
         yield line, value
@@ -140,7 +149,7 @@ def _value(text: str, at: int, depth: int, loose: bool) -> tuple[Any, int]:
         _, at = _inner(text, at, depth)
         kind, token, _, at = _token(text, at)
     if kind in ("atom", "opaque"):
-        return _atom(token, loose), at
+        return _atoms([token], loose)[0], at
     if kind == "open":
         return _collection(token, text, at, depth, loose)
     if kind == "close":
@@ -170,14 +179,20 @@ def _inner(text: str, at: int, depth: int, loose: bool = True) -> tuple[Any, int
 def _collection(bracket: str, text: str, at: int, depth: int, loose: bool) -> tuple[Any, int]:
     items: list[Any] = []
     while True:
+        run = _ATOM_RUN.match(text, at)
+        (atoms, closing), at = run.groups(""), run.end()
+        items += _atoms(atoms.replace(",", " ").split(), loose)
+        if closing:
+            break
         if _token(text, at)[0] == "end":
             raise Unclosed(f"{bracket} is not closed")
         item, at = _value(text, at, depth + 1, loose)
         if isinstance(item, _Closed):
+            closing = item.bracket
             break
         items.append(item)
-    if item.bracket != _CLOSING[bracket]:
-        raise Unclosed(f"{bracket} is not closed, but {item.bracket} follows")
+    if closing != _CLOSING[bracket]:
+        raise Unclosed(f"{bracket} is not closed, but {closing} follows")
     if bracket == "{":
         try:
             return _map(items), at
@@ -206,7 +221,17 @@ def _map(items: list[Any]) -> dict[Any, Any]:
     return made
 
 
-def _atom(token: str, loose: bool) -> Any:
+def _atoms(tokens: list[str], loose: bool) -> list[Any]:
+    atoms = list(map(_atom, tokens))
+    if not loose and (symbol := first_symbol(tuple(atoms))):
+        raise ValueError(f"{symbol[:20]!r} is not a valid value")
+    return atoms
+
+
+@lru_cache(maxsize=1024)  # the same keywords are in every event
+def _atom(token: str) -> Any:
+    if token.isdecimal() and len(token) <= 400:
+        return int(token)
     if token in _ATOMS:
         return _ATOMS[token]
     if token.startswith(":") and len(token) > 1:
@@ -215,9 +240,7 @@ def _atom(token: str, loose: bool) -> Any:
         return int(token.rstrip("N"))
     if re.fullmatch(r"[+-]?\d{1,400}(?:\.\d*)?(?:[eE][+-]?\d{1,3})?M?", token):
         return float(token.rstrip("M"))
-    if loose:
-        return Symbol(token)
-    raise ValueError(f"{token[:20]!r} is not a valid value")
+    return Symbol(token)
 
 
 def _unescaped(text: str) -> str:

@@ -18,15 +18,16 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from dsviz.check.histories import edn
-from dsviz.check.histories.log_lines import FORM, event_lines, incomplete
+from dsviz.check.histories.log_lines import event_lines, incomplete
 from dsviz.errors import DsvizError
 
 TYPES = ("invoke", "ok", "fail", "info")
 COLUMNS = re.compile(r"(\S+)\s+:(\S+)\s+:(\S+)\s+(\S.*)")
 _NO_VALUE = object()
+_NAME = (str, int)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)  # not frozen, which takes several times as long to make
 class Event:
     """One call or return. `more` holds the fields that are not among the first ones."""
 
@@ -38,14 +39,15 @@ class Event:
     ms: float | None = None
     error: str | None = None
     key: Any = None
-    more: Mapping[str, Any] = field(default_factory=dict)
+    more: Mapping[Any, Any] = field(default_factory=dict)
 
 
 def edn_events(text: str) -> Iterator[Event]:
     """Yield the events that are written as EDN maps. Raises DsvizError naming the line."""
     try:
         for line, value in edn.each(text, loose=True):
-            yield from _event(value, line)
+            if event := _event(value, line):
+                yield event
     except edn.Unreadable as error:
         raise _unreadable(error.line, error.reason) from None
 
@@ -78,13 +80,14 @@ def with_values(events: Iterable[Event]) -> Iterator[Event]:
 def json_events(text: str) -> Iterator[Event]:
     """Yield the events that are written as JSON objects. Raises DsvizError naming the line."""
     for line, value in json_values(text):
-        named = value
         if isinstance(value, dict):
-            named = {name: _tuples(part) for name, part in value.items()}
-            for name in ("process", "type", "f"):  # some write keywords with their colon
-                if isinstance(named.get(name), str):
-                    named[name] = named[name].removeprefix(":")
-        yield from _event(named, line)
+            for name, part in value.items():
+                if isinstance(part, list):
+                    value[name] = _tuples(part)
+                elif name in ("process", "type", "f") and isinstance(part, str):
+                    value[name] = part.removeprefix(":")  # some write keywords with their colon
+        if event := _event(value, line):
+            yield event
 
 
 def json_values(text: str) -> Iterator[tuple[int, Any]]:
@@ -120,50 +123,43 @@ def _tuples(value: Any) -> Any:
     return tuple(map(_tuples, value)) if isinstance(value, list) else value
 
 
-def _event(value: Any, line: int) -> Iterator[Event]:
-    """Yield what a map says, unless the nemesis did it."""
-    needed = ("process", "type", "f")
-    if not isinstance(value, dict) or not all(
-        isinstance(value.get(name), (str, int)) for name in needed
-    ):
+def _event(fields: Any, line: int) -> Event | None:
+    """Return what a map says, or None if the nemesis did it. The event takes the map over."""
+    take = fields.pop if isinstance(fields, dict) else {}.pop
+    process, kind, f = take("process", None), take("type", None), take("f", None)
+    if not (isinstance(process, _NAME) and isinstance(kind, _NAME) and isinstance(f, _NAME)):
         raise DsvizError(
             f"line {line} is not a complete event; it needs :process, :type and :f, as in "
             '{:process 0, :type :invoke, :f :get, :key "x", :value nil}'
         )
-    if value["process"] == "nemesis":
-        return
+    if process == "nemesis":
+        return None
+    value = take("value", _NO_VALUE if kind == "ok" else None)
     # Exceptions are full of symbols, but in these fields a bare word is a damaged value.
-    symbol = edn.first_symbol(tuple(value.get(name) for name in (*needed, "value")))
+    symbol = edn.first_symbol((process, kind, f, value))
     if symbol is not None:
         raise _unreadable(line, f"{symbol[:20]!r} is not a supported value")
-    given = value.get("value", _NO_VALUE if value["type"] == "ok" else None)
-    time = value.get("time")
+    time, error = take("time", None), take("error", None)
     if time is not None and not (isinstance(time, (int, float)) and math.isfinite(time)):
         raise DsvizError(f"line {line}: :time must be a number of nanoseconds; fix the line")
-    error = value.get("error")
-    more = {str(name): part for name, part in value.items() if name not in _FIRST}
-    yield Event(
-        line, str(value["process"]), str(value["type"]), str(value["f"]), given,
-        None if time is None else time / 1e6, None if error is None else str(error), None, more,
+    return Event(
+        line, str(process), str(kind), str(f), value,
+        None if time is None else time / 1e6, None if error is None else str(error), None, fields,
     )  # fmt: skip
-
-
-_FIRST = ("process", "type", "f", "value", "time", "error")
 
 
 def log_events(text: str) -> Iterator[Event]:
     """Yield the events of a Jepsen log or a ``history.txt``. Raises DsvizError naming the line."""
     for line in event_lines(text):
-        yield from in_columns(line.event, line.number)
+        if not line.event.startswith(":nemesis"):
+            yield _in_columns(line.event, line.number)
 
 
-def in_columns(line: str, number: int, form: str = FORM) -> Iterator[Event]:
-    """Yield the event in the columns of a line, unless the nemesis did it."""
-    if line.startswith(":nemesis"):
-        return
+def _in_columns(line: str, number: int) -> Event:
+    """Return the event in the columns of a line."""
     match = COLUMNS.fullmatch(line)
     if match is None:
-        raise incomplete(number, form)
+        raise incomplete(number)
     process, kind, f, rest = match.groups()
     try:
         value, end = edn.first(rest)
@@ -174,4 +170,4 @@ def in_columns(line: str, number: int, form: str = FORM) -> Iterator[Event]:
             raise ValueError(f"unexpected text after the value: {reason[:20]!r}")
     except ValueError as error:
         raise _unreadable(number, error) from None
-    yield Event(number, process, kind, f, value, error=reason.lstrip(":") or None)
+    return Event(number, process, kind, f, value, error=reason.lstrip(":") or None)

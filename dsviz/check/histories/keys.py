@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from typing import Any
 
 from dsviz.check.histories.events import Event
@@ -18,19 +17,18 @@ _OTHERS = {
 }  # fmt: skip
 
 
-def with_keys(events: Sequence[Event], where: str | None) -> list[Event]:
-    """Return the events with their keys, as `where` says (see `Reading`) or as can be told.
+def set_keys(events: Sequence[Event], where: str | None) -> None:
+    """Give the events their keys, as `where` says (see `Reading`) or as can be told.
 
     Raises DsvizError, with the options to choose from, when it cannot be told.
     """
     calls = [event for event in events if event.type == "invoke"]
     where = where or _field(events, calls) or _pairs(calls)
     if where == ONE_OBJECT:
-        return list(events)
+        return
     if where != IN_VALUE and not any(where in event.more for event in events):
         raise DsvizError(f"no event has the field {where!r} that --key names")
     begun: dict[str, Any] = {}
-    found = []
     for event in events:
         if where != IN_VALUE:
             key = event.more.get(where, begun.get(event.process))
@@ -50,17 +48,18 @@ def with_keys(events: Sequence[Event], where: str | None) -> list[Event]:
                 )
         if event.type == "invoke":
             begun[event.process] = key
-        found.append(replace(event, key=key, value=value))
-    return found
+        event.key, event.value = key, value
 
 
 def _field(events: Sequence[Event], calls: Sequence[Event]) -> str | None:
     """Return the field that holds the key, if there is one."""
-    named = [name for name in _NAMES if any(name in event.more for event in calls)]
+    shapes = {tuple(call.more) for call in calls}
+    named = [name for name in _NAMES if any(name in shape for shape in shapes)]
     if len(named) == 1:
         return named[0]
-    names = set.intersection(*(set(call.more) for call in calls)) if calls else set()
-    maybe = named or sorted(name for name in names - _OTHERS if _may_be_key(name, events, calls))
+    names = set.intersection(*map(set, shapes)) if calls else set()
+    others = (name for name in names - _OTHERS if isinstance(name, str))
+    maybe = named or sorted(name for name in others if _may_be_key(name, events, calls))
     if not maybe:
         return None
     raise DsvizError(

@@ -40,7 +40,7 @@ _NEW_RUN = re.compile(r"\bjepsen\.core\W+Running test\b")
 _REPORT = "Linearizable prefix was:"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class EventLine:
     """A line that holds an event, split into the event and the text before it."""
 
@@ -51,7 +51,7 @@ class EventLine:
 
 def is_log(text: str) -> bool:
     """Return whether Jepsen's logger wrote an event in this text, outside any quoted string."""
-    if ".util" not in text and ".print" not in text:
+    if not _may_name_logger(text):
         return False
     events = (_logged(number, line) for number, line in _lines(text))
     return any(event and '"' not in event.prefix for event in events)
@@ -90,10 +90,10 @@ def event_lines(text: str) -> Iterator[EventLine]:
         yield found
 
 
-def incomplete(number: int, form: str = FORM) -> DsvizError:
+def incomplete(number: int) -> DsvizError:
     """Return the error for a line that holds only part of an event."""
     return DsvizError(
-        f"line {number} is not a complete Jepsen log event; fix or delete the line ({form})"
+        f"line {number} is not a complete Jepsen log event; fix or delete the line ({FORM})"
     )
 
 
@@ -114,8 +114,12 @@ def _from_json(line: str) -> str:
         return line
 
 
+def _may_name_logger(text: str) -> bool:
+    return ".util" in text or ".print" in text
+
+
 def _logged(number: int, line: str) -> EventLine | None:
-    for logger in _LOGGER.finditer(line):
+    for logger in _LOGGER.finditer(line) if _may_name_logger(line) else ():
         if _MESSAGE.match(line, logger.end()):
             return EventLine(number, line[: logger.end()], line[logger.end() :])
     return None

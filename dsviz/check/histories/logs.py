@@ -7,13 +7,13 @@ from collections.abc import Iterable
 from typing import Any
 
 from dsviz.check.histories.events import TYPES, Event, edn_events, log_events, with_values
-from dsviz.check.histories.keys import with_keys
+from dsviz.check.histories.keys import set_keys
 from dsviz.check.histories.reading import NO_EFFECT, NOT_EQUAL, Reading, read_first
 from dsviz.check.model import Model, misfit
 from dsviz.check.models import cas_register, key_value
 from dsviz.check.words import shown
 from dsviz.errors import DsvizError, listed
-from dsviz.trace._history import History, HistoryBuilder, Operation
+from dsviz.trace._history import History, HistoryBuilder, new_operation
 
 ETCD = re.compile(r"INFO\s+jepsen\.util\s+-\s+")
 
@@ -47,7 +47,8 @@ def assembled(events: Iterable[Event], reading: Reading) -> tuple[History, Model
     cas, a register for each key. `read_first` infers a register's initial value. As in Jepsen, what
     failed did not happen, and that is all that a failed cas says.
     """
-    events = with_keys(list(with_values(events)), reading.key)
+    events = list(with_values(events))
+    set_keys(events, reading.key)
     registers = {event.f for event in events} <= cas_register().operations
     model = cas_register() if registers else key_value("")
     log = Log(model.operations, model)
@@ -100,7 +101,7 @@ class Log:
                 f"line {number}: process {process} starts an operation, but its operation on line "
                 f"{self._open[process][-1]} has not returned; a line is missing between them"
             )
-        op = Operation(self._count, process, f, key, value, 0, None, "info")
+        op = new_operation(self._count, process, f, key, value, 0, None, "info", None, None, None)
         complaint = misfit(op, self._model)
         if complaint:
             raise DsvizError(f"line {number}: {complaint}")

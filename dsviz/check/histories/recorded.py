@@ -16,6 +16,7 @@ import math
 import os
 import re
 import stat
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -29,7 +30,7 @@ from dsviz.check.words import shown
 from dsviz.errors import DsvizError, listed
 from dsviz.texts import decoded
 from dsviz.trace import Trace
-from dsviz.trace._history import History, Operation
+from dsviz.trace._history import History, new_operation
 
 MOST_BYTES = 64 * 1024 * 1024
 _JSON = re.compile(r'\s*(?:\[\s*)?\{\s*["}]')
@@ -70,10 +71,10 @@ def _read(text: str, reading: Reading) -> tuple[History, Model]:
         if "dsviz" in head:
             history = _from_trace(text, head)
         elif text.lstrip().startswith("["):
-            items = [json.dumps(item) for _, item in json_values(text)]
-            history = _from_json_lines("\n".join(items))
+            history = _from_events(enumerate((item for _, item in json_values(text)), 1))
         else:
-            history = _from_json_lines(text)
+            numbered = enumerate(text.splitlines(), 1)
+            history = _from_events((n, _json(line, n)) for n, line in numbered if line.strip())
         return history, reading.applied(fitting(history))
     if not logged and _EDN.match(first):
         return key_value_log(text, reading)
@@ -120,12 +121,9 @@ def _text(path: str | os.PathLike[str], name: str) -> str:
         raise DsvizError(f"{name}: {error}") from None
 
 
-def _from_json_lines(text: str) -> History:
-    for number, line in enumerate(text.splitlines(), 1):
-        if line.strip():
-            _check_event(_json(line, number), number)
+def _from_events(events: Iterable[tuple[int, Any]]) -> History:
     try:
-        return History.from_jsonl(text)
+        return History.from_events((n, _checked(event, n)) for n, event in events)
     except (TypeError, AttributeError) as error:
         raise DsvizError(f"not a history ({error}); write it with History.to_jsonl()") from None
 
@@ -140,9 +138,9 @@ def _json(line: str, number: int) -> Any:
         ) from None
 
 
-def _check_event(event: Any, number: int) -> None:
-    """Raise DsvizError unless `event` can be one of a history."""
-    if not isinstance(event, dict) or not {"type", "op", "process"} <= event.keys():
+def _checked(event: Any, number: int) -> dict[str, Any]:
+    """Return `event`. Raises DsvizError unless it can be one of a history."""
+    if not (isinstance(event, dict) and "type" in event and "op" in event and "process" in event):
         raise DsvizError(
             f'line {number} is not an event of a history; it needs the fields "type", "op" and '
             '"process"'
@@ -152,6 +150,7 @@ def _check_event(event: Any, number: int) -> None:
     _check_numbers(event["op"], event.get("time"), number)
     if event["type"] == "invoke":
         _check_call(event.get("f"), event.get("key"), event.get("value"), number)
+    return event
 
 
 def _check_numbers(op: Any, time: Any, number: int) -> None:
@@ -162,7 +161,7 @@ def _check_numbers(op: Any, time: Any, number: int) -> None:
 
 
 def _check_call(f: Any, key: Any, value: Any, number: int) -> None:
-    complaint = misfit(Operation(0, "", f, key, value, 0, None, "info"), _ANY)
+    complaint = misfit(new_operation(0, "", f, key, value, 0, None, "info", None, None, None), _ANY)
     if complaint:
         raise DsvizError(f"line {number}: {complaint}")
 
