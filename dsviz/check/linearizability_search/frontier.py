@@ -22,13 +22,26 @@ What keeps it small:
 - Of two configurations with the same state, one that owes no more and has used no more is kept.
 - With appends, a state that is no prefix of what a later read returns is dropped, unless an
   operation that is no append may come between.
+
+Operations of unknown outcome never return. Where values repeat, there are ever more ways to have
+used some of them and saved others. So when there are many, two configurations are merged if one
+has used no more of them in number, and is at least as good in everything else. There are two ways:
+
+- Keeping the one with the fewest bits is an *under-approximation*: an order that it finds is real,
+  but it may get stuck where another one would not.
+- Keeping the bits that they all have is an *over-approximation*: where it gets stuck, they all do.
+
+After a merge, a violation is reported only if both get stuck at the same return. Otherwise the
+search starts again and lets more configurations gather before it merges, until it merges none.
 """
 
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from functools import reduce
 from heapq import heappop, heappush
+from operator import and_
 
 from dsviz.check.linearizability_search.ahead import Ahead, visible_later
 from dsviz.check.linearizability_search.progress import Move, Progress
@@ -38,15 +51,17 @@ from dsviz.check.model import ANYWHERE, SOMETHING_ELSE, Model, State
 NEVER = float("inf")
 _BYTES_A_CONFIGURATION = 200
 _ANYTHING = -1  # all bits
+_FEW = 16  # operations that never return: with no more than these, nothing is merged
+_LARGE = 8  # configurations: with more than these, the first attempt merges them
 
 # (state, strict bits) -> masks, none of them a subset of another. Sorted by the bits of strict
 # operations, because masks that differ there need not be compared (see `Progress`).
 Table = dict[tuple[State, int], list[int]]
 
-# (test, value, keep, put, new state, serves, owes): to be gone where ``mask & test == value`` and
-# the mask has a bit of `serves`; then it becomes ``mask & keep | put``, and a dead end when that
-# has a bit of `owes`.
-Way = tuple[int, int, int, int, State, int, int]
+# (used, keep, new state, serves, owes): to be gone where the mask lacks a bit of `used` and has a
+# bit of `serves`; then it becomes ``mask & keep`` with the lowest bit that it lacked, and a dead
+# end when that has a bit of `owes`.
+Way = tuple[int, int, State, int, int]
 
 
 class Search:
@@ -70,14 +85,12 @@ class Search:
         self.position: float = -NEVER
         self.steps = 0
         self._model, self._tasks = model, tasks
-        self._table: Table = {(state, 0): [0] for state in starts}
-        self.size = len(self._table)
-        self._progress = Progress(model)
-        self._next = 0  # the number of the task that is invoked next
-        self._running: list[tuple[int, int, Task]] = []  # by position of return: a heap
-        self._ahead = Ahead(model, tasks) if model.reaches and look_ahead else None
-        #: state -> (what to take it for, the bits it absorbs, the bits that it must not owe)
-        self._look = self._look_ahead if self._ahead else self._progress.look
+        self._starts = list(starts)
+        self.size = len(self._starts)
+        # Without operations that grow the state, looking ahead costs more than it saves.
+        self._looks_ahead = look_ahead and model.reaches and any(t.kind.grows for t in tasks)
+        self._ahead: Ahead | None = None
+        self._large = _LARGE
         self._room = self._pause_at = NEVER
         self._work = self._run()
 
@@ -91,9 +104,31 @@ class Search:
         next(self._work, None)
 
     def _run(self) -> Iterator[None]:
-        """Walk through the history; yield when it is time to pause."""
-        running, progress, ahead = self._running, self._progress, self._ahead
+        """Walk through the history until the outcome is certain; yield when it is time to pause."""
+        while True:
+            yield from self._walk(_fewest_bits, NEVER)
+            if self.outcome != "violated" or self._exact:
+                return
+            yield from self._walk(_common_bits, self.position)
+            if self.outcome != "ok":
+                return
+            self._large *= 4
+
+    def _walk(self, merged: Callable[[list[int]], int], end: float) -> Iterator[None]:
+        """Walk from the beginning up to position `end`; `merged` makes one mask of several."""
+        self.outcome, self._merged, self._exact = None, merged, True
+        self._table: Table = {(state, 0): [0] for state in self._starts}
+        self.size = len(self._table)
+        self._next = 0  # the number of the task that is invoked next
+        self._running: list[tuple[int, int, Task]] = []  # by position of return: a heap
+        self._progress = progress = Progress(self._model)
+        self._ahead = ahead = Ahead(self._model, self._tasks) if self._looks_ahead else None
+        #: state -> (what to take it for, the bits it absorbs, the bits that it must not owe)
+        self._look = self._look_ahead if ahead else progress.look
+        running = self._running
         for number, task in enumerate(self._tasks):
+            if task.invoked > end:
+                break
             if running and running[0][0] < task.invoked:
                 yield from self._carry_on(task.invoked)
                 if self.outcome:
@@ -108,7 +143,7 @@ class Search:
                 ahead.passed(task, False)
                 if at_once:
                     ahead.passed(task, True)
-        yield from self._carry_on(NEVER)
+        yield from self._carry_on(end + 1)
         self.outcome = self.outcome or "ok"
 
     def _legal_now(self, kind: Kind) -> bool:
@@ -212,15 +247,15 @@ class Search:
                 ways_from[state] = ways
                 self.size += sys.getsizeof(state) // _BYTES_A_CONFIGURATION
             self.steps += 1 + len(ways)
-            for test, value, keep, put, new, serves, owes in ways:
-                if mask & test != value or not mask & serves:
+            for used, keep, new, serves, owes in ways:
+                if not mask & serves or not (free := used & ~mask):
                     continue
-                then = mask & keep | put
+                then = mask & keep | free & -free
                 if then & owes:
                     continue
                 if not then & task.owed:
                     self._admit(done, new, then & ~task.used)
-                elif self._admit(seen, new, then):
+                elif (then := self._admit(seen, new, then)) is not None:
                     queue.append(((new, then & progress.strict), then))
             if self.size > self._room:
                 self.outcome = "undecided"
@@ -241,28 +276,43 @@ class Search:
             new, absorbed, owes = self._look(new)
             if owes is None or (new is SOMETHING_ELSE and not needed):
                 continue
-            test = task.before | task.used
-            ways.append((test, task.before, ~(clear | absorbed), task.used, new, serves, owes))
+            ways.append((task.used, ~(clear | absorbed), new, serves, owes))
         return ways
 
     def _look_ahead(self, state: State) -> tuple[State, int, int | None]:
         state, owes = self._ahead.look(state)
         return state, self._progress.absorbed(state), owes
 
-    def _admit(self, table: Table, state: State, mask: int) -> bool:
-        """Add a configuration unless it is beaten; drop what it beats."""
+    def _admit(self, table: Table, state: State, mask: int) -> int | None:
+        """Add a configuration unless it is beaten; drop what it beats. Return the mask added."""
         key = (state, mask & self._progress.strict)
         masks = table.get(key)
         if masks is None:
             table[key] = [mask]
             self.size += 1
-            return True
+            return mask
         for other in masks:
             if other & mask == other:
-                return False
+                return None
         kept = [other for other in masks if mask & other != mask]
         self.steps += len(masks) // 8
+        if self.size > self._large and self._progress.lasting.bit_count() > _FEW:
+            alike = [other for other in kept if self._progress.comparable(mask, other)]
+            if alike:
+                self._exact = False
+                mask = self._merged([*alike, mask])
+                if mask in alike:
+                    return None
+                kept = [other for other in kept if other not in alike and mask & other != mask]
         self.size += 1 + len(kept) - len(masks)
         kept.append(mask)
         table[key] = kept
-        return True
+        return mask
+
+
+def _fewest_bits(masks: list[int]) -> int:
+    return min(masks, key=int.bit_count)
+
+
+def _common_bits(masks: list[int]) -> int:
+    return reduce(and_, masks)

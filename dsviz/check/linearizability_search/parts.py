@@ -87,29 +87,27 @@ def helpful(optional: Sequence[Task], required: Iterable[Task], model: Model) ->
     if not optional:
         return optional
     needed: set[State] = set()
+    grows = False
     for task in required:
         kind = task.kind
+        grows |= kind.grows
         if kind.pin is not ANYWHERE:
             needed.add(kind.pin)
         elif not (kind.overwrites or kind.grows):
             return optional  # it depends on the state in a way that no promise describes
-    helping: dict[Kind, bool] = {}
-    changed = True
-    while changed:
-        changed = False
-        for kind in dict.fromkeys(task.kind for task in optional):
-            if helping.get(kind):
-                continue
-            if kind.made is ANYWHERE and not kind.grows:
-                return optional
-            helping[kind] = kind.grows or _leads_to(kind.made, needed, model)
-            if helping[kind] and kind.pin is not ANYWHERE:
-                changed |= kind.pin not in needed
-                needed.add(kind.pin)
-    return [task for task in optional if helping[task.kind]]
-
-
-def _leads_to(made: State, needed: set[State], model: Model) -> bool:
-    if made in needed:
-        return True
-    return model.reaches is not None and any(model.reaches(made, state) for state in needed)
+    unneeded: dict[State, list[Kind]] = {}  # by the state that they make
+    for kind in dict.fromkeys(task.kind for task in optional):
+        if kind.grows:
+            grows = True
+        elif kind.made is ANYWHERE:
+            return optional
+        else:
+            unneeded.setdefault(kind.made, []).append(kind)
+    reaches = model.reaches if grows else None
+    todo = list(needed)
+    while todo and unneeded:
+        state = todo.pop()
+        shorter = [made for made in unneeded if reaches(made, state)] if reaches else []
+        for made in (state, *shorter):
+            todo += [kind.pin for kind in unneeded.pop(made, ()) if kind.pin is not ANYWHERE]
+    return [task for task in optional if task.kind.made not in unneeded]

@@ -23,6 +23,9 @@ class Progress:
     as good: it owes no more and has used no more. A *strict* operation is required and changes
     the state in a way that depends on it (a cas that succeeded): one of its two bits is 1 while
     it is in progress, so masks that differ there are never subsets of each other.
+
+    Equal operations that never return stand in for each other. So only the first is in progress,
+    with a `used` bit for each of them, and it can take effect once for each bit, the lowest first.
     """
 
     def __init__(self, model: Model) -> None:
@@ -33,7 +36,10 @@ class Progress:
         self._roaming: dict[int, tuple] = {}  # the same, legal in several: `owed` bit -> args
         self._makers: dict[State, list[Task]] = {}  # overwrite, by the state they make
         self._changing: dict[State, list[Task]] = {}  # change it otherwise, by the one they need
-        self._equal: dict[Kind, int] = {}  # `used` bits of the last that never return, by kind
+        self._leading: dict[State, list[Task]] = {}  # the same, by the state they make
+        self._returning: list[Task] = []  # those of them that return
+        self._equal: dict[Kind, Task] = {}  # the first of each kind that never returns
+        self.lasting = 0  # the `used` bits of those that never return
         self.fresh = 0  # the `owed` bits of what was invoked since this was last set to 0
         self.hidden = 0  # the `owed` bits of those that overwrite or grow
         self.choosy = 0  # the `owed` bits of the others: they are not legal in every state
@@ -44,7 +50,7 @@ class Progress:
         kind, spare = task.kind, self._spare
         if len(spare) < 2:
             self._widen()
-        task.before = task.used = 0
+        task.used = 0
         task.owed = owed = 0 if task.returned is None else spare.pop()
         if task.required:
             self.fresh |= owed
@@ -55,15 +61,22 @@ class Progress:
             else:
                 self._pinned[kind.pin] = self._pinned.get(kind.pin, 0) | owed
             return
-        task.used = spare.pop()
         if task.returned is None:
-            # Equal ones that never return stand in for each other: each only after the last.
-            task.before = self._equal.get(kind, 0)
-            self._equal[kind] = task.used
+            first = self._equal.setdefault(kind, task)
+            bit, self._width = 1 << self._width, self._width + 1
+            first.used |= bit
+            self.lasting |= bit
+            if first is not task:
+                return
+        else:
+            task.used = spare.pop()
         if kind.overwrites:
             self._makers.setdefault(kind.made, []).append(task)
         else:
             self._changing.setdefault(kind.pin, []).append(task)
+            self._leading.setdefault(kind.made, []).append(task)
+            if owed:
+                self._returning.append(task)
         if kind.overwrites or kind.grows:
             self.hidden |= owed
         else:
@@ -73,7 +86,7 @@ class Progress:
 
     def _widen(self) -> None:
         width = self._width
-        self._width = 2 * width + 16
+        self._width = width + 16
         self._spare[:0] = [1 << bit for bit in reversed(range(width, self._width))]
 
     def forget(self, task: Task) -> None:
@@ -90,15 +103,23 @@ class Progress:
                 self._pinned[kind.pin] &= ~owed
             return
         self._spare.append(task.used)
-        group, place = (self._makers, kind.made) if kind.overwrites else (self._changing, kind.pin)
-        group[place].remove(task)
-        if not group[place]:
-            del group[place]
+        if kind.overwrites:
+            _remove(self._makers, kind.made, task)
+        else:
+            _remove(self._changing, kind.pin, task)
+            _remove(self._leading, kind.made, task)
+            self._returning.remove(task)
         if kind.overwrites or kind.grows:
             self.hidden &= ~owed
         else:
             self.choosy &= ~owed
             self.strict &= ~task.used
+
+    def comparable(self, one: int, other: int) -> bool:
+        """Tell whether either mask beats the other if of `lasting` bits only the number counts."""
+        more = (one & self.lasting).bit_count() - (other & self.lasting).bit_count()
+        differing = (one ^ other) & ~self.lasting
+        return (more <= 0 and not differing & one) or (more >= 0 and not differing & other)
 
     def absorbed(self, state: State) -> int:
         """Return the `owed` bits of the operations that are legal in `state` and keep it."""
@@ -128,20 +149,20 @@ class Progress:
         """
         if ANYWHERE in self._changing:
             return None
-        changing = [task for tasks in self._changing.values() for task in tasks]
         serving = {state: bits & owed for state, bits in self._pinned.items() if bits & owed}
         if any(bit & owed for bit in self._roaming):
-            for state in [*self._makers, *(task.kind.made for task in changing)]:
+            for state in [*self._makers, *self._leading]:
                 serving[state] = self.absorbed(state) & owed
-        found = True
-        while found:  # until nothing is passed on any more
-            found = False
-            for task in changing:
+        for task in self._returning:
+            if task.owed & owed:
+                serving[task.kind.pin] = serving.get(task.kind.pin, 0) | task.owed
+        todo = list(serving) if self._leading else ()
+        for state in todo:  # grows until nothing is passed on any more
+            for task in self._leading.get(state, ()):
                 served = serving.get(task.kind.pin, 0)
-                more = served | task.owed & owed | serving.get(task.kind.made, 0)
-                if more != served:
-                    serving[task.kind.pin] = more
-                    found = True
+                if serving[state] & ~served:
+                    serving[task.kind.pin] = served | serving[state]
+                    todo.append(task.kind.pin)
         return serving
 
     def depending(self, state: State) -> Iterator[Move]:
@@ -167,3 +188,9 @@ class Progress:
             for task in self._makers.get(state, ()):
                 if task is not target:
                     yield task, state, self.hidden & ~target.owed
+
+
+def _remove(groups: dict[State, list[Task]], state: State, task: Task) -> None:
+    groups[state].remove(task)
+    if not groups[state]:
+        del groups[state]

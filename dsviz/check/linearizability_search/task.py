@@ -37,7 +37,7 @@ class Task:
     search gives it bits (see `Progress`): so a task takes part in one search at a time.
     """
 
-    __slots__ = ("before", "invoked", "kind", "op", "owed", "required", "returned", "used")
+    __slots__ = ("invoked", "kind", "op", "owed", "required", "returned", "used")
 
     def __init__(self, op: Operation, kind: Kind, returned: int | None, required: bool) -> None:
         self.op = op
