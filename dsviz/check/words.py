@@ -65,7 +65,7 @@ def count_clients(operations: Iterable[Operation]) -> int:
     if not all(str(name).isdigit() for name in last):
         return len(last)
     unknown = {int(name) for name, status in last.items() if status == "info"}
-    numbers = {int(name) for name in last}
+    numbers = sorted({int(name) for name in last}, reverse=True)  # a high one is first to misfit
     for clients in range(1, len(numbers)):
         if all(n < clients or n - clients in unknown for n in numbers):
             return clients

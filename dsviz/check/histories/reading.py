@@ -88,8 +88,7 @@ def suspect_write(operations: History, value: State) -> Operation | None:
     """
     if value is None:  # an empty register is the default, not a guess
         return None
-    ends = [op.returned for op in operations if op.status == "ok" and op.returned is not None]
-    first_end = min(ends, default=math.inf)
+    first_end = first_return(operations)
     for op in operations:
         if op.f == "cas":
             suspect = freeze(op.value[1]) == value != freeze(op.value[0])
@@ -99,6 +98,12 @@ def suspect_write(operations: History, value: State) -> Operation | None:
         if suspect:
             return op
     return None
+
+
+def first_return(operations: History) -> float:
+    """Return the position at which the first successful operation returned, or infinity."""
+    ends = (op.returned for op in operations if op.status == "ok" and op.returned is not None)
+    return min(ends, default=math.inf)
 
 
 def observed(op: Operation) -> tuple[Any] | None:

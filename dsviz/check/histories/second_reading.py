@@ -2,33 +2,34 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import math
 from dataclasses import replace
+from typing import Any
 
-from dsviz.check.histories.reading import NO_EFFECT, NOT_EQUAL, Reading, suspect_write
+from dsviz.check.histories.reading import NO_EFFECT, NOT_EQUAL, Reading, first_return, suspect_write
 from dsviz.check.linearizability import Judged, judged
 from dsviz.check.linearizability_search.parts import objects
 from dsviz.check.linearizability_search.race import Budget, Race
+from dsviz.check.linearizability_search.window import Window
 from dsviz.check.model import Model, State, freeze
 from dsviz.check.models import READS, cas_register
 from dsviz.check.words import named, shown
-from dsviz.trace._history import History
+from dsviz.trace._history import History, Operation
 
 
 def judged_as_read(
     history: History, model: Model, reading: Reading, budget: Budget
 ) -> tuple[Judged, str]:
     """Return the verdict, and what it rests on: "" when no other reading leads to another one."""
-    found, model = _settled(history, model, budget)
+    found, model, rejected = _settled(history, model, budget)
     notes = [_held_at_first(model)] if found.status == "ok" and model.firsts else []
-    if found.status == "violated" and model.firsts is not None:
-        notes += _rejected_guess(history, model, budget)
+    notes += rejected[:1]
     if reading.failed_cas is None and _has_failed_cas(history):
         strict = bool(model.tells)
         tells = frozenset[str]() if strict else cas_register().tells
         # What is right even if each failed cas had read another value is right anyway.
         if found.status == ("violated" if strict else "ok"):
-            other, _ = _settled(history, replace(model, tells=tells), budget)
+            other, _, _ = _settled(history, replace(model, tells=tells), budget)
             if strict and other.status == "ok":
                 notes.append(
                     "the result depends on a failed cas: the history is linearizable if a "
@@ -56,50 +57,63 @@ def _held_at_first(model: Model) -> str:
     return f"the initial value of {where} was inferred from a read to be {shown(value)} (--first)"
 
 
-def _rejected_guess(history: History, model: Model, budget: Budget) -> list[str]:
-    """Return a note if the violation depends on an initial value that was unsafe to infer."""
-    found, guessed = _settled(history, model, budget, any_value=True)
-    if found.status != "ok":
-        return []
-    for key, operations in history.by_key().items():
-        value = guessed.of(freeze(key)).init
-        write = suspect_write(operations, value)
-        if write is not None:
-            where = "the register" if key is None else named(key)
-            reason = "a failed" if write.status == "fail" else "a client's"
-            return [
-                f"{shown(value)} was not assumed to be the initial value of {where}, because "
-                f"{reason} {write.f} has the same value (if it really was the initial value, pass "
-                "it with --first)"
-            ]
-    return []
+def _rejected_guess(value: State, write: Operation) -> str:
+    where = "the register" if write.key is None else named(write.key)
+    reason = "a failed" if write.status == "fail" else "a client's"
+    return (
+        f"{shown(value)} was not assumed to be the initial value of {where}, because {reason} "
+        f"{write.f} has the same value (if it really was the initial value, pass it with --first)"
+    )
 
 
-def _settled(
-    history: History, model: Model, budget: Budget, any_value: bool = False
-) -> tuple[Judged, Model]:
+def _settled(history: History, model: Model, budget: Budget) -> tuple[Judged, Model, list[str]]:
     """Judge a history; where initial values are unknown, try those that it suggests.
 
-    The value of a failed or later write is tried only with `any_value`.
+    The value of a failed or later write is unsafe to infer. If only such values explain the
+    history, it stays violated, and the list has a note on each.
     """
     found = judged(history, model, budget)
-    if found.status != "violated" or model.firsts is None:
-        return found, model
-    firsts = dict(model.firsts)
-    for key, operations in history.by_key().items():
-        if _status(operations, model, budget) != "violated":
+    if found.window is None or model.firsts is None:
+        return found, model, []
+    registers = history.by_key()
+    if _refutes_anyway(found.window, registers, model, budget):
+        return found, model, []
+    firsts, rejected, decided = dict(model.firsts), [], True
+    for key, operations in registers.items():
+        status = _status(operations, model, budget)
+        decided &= status != "undecided"
+        if status != "violated":
             continue
-        for value in _maybe_first(operations):
-            if not any_value and suspect_write(operations, value) is not None:
-                continue
-            trial = model.with_firsts({freeze(key): value})
-            if _status(operations, trial, budget) == "ok":
+        suspects = {value: suspect_write(operations, value) for value in _maybe_first(operations)}
+        for value in sorted(suspects, key=lambda value: suspects[value] is not None):
+            if _status(operations, model.with_firsts({freeze(key): value}), budget) == "ok":
                 firsts[freeze(key)] = value
+                if write := suspects[value]:
+                    rejected.append(_rejected_guess(value, write))
                 break
         else:
-            return found, model
+            return found, model, []
+    if rejected:
+        return found, model, rejected if decided else []
     model = model.with_firsts(firsts)
-    return judged(history, model, budget), model
+    return judged(history, model, budget), model, []
+
+
+def _refutes_anyway(
+    window: Window, registers: dict[Any, History], model: Model, budget: Budget
+) -> bool:
+    """Tell whether a window refutes the history whatever its register may have held at first.
+
+    That takes a few operations to find out, and saves judging them all again for each value.
+    """
+    if not window.from_start:
+        return True
+    key = window.operations[0].key
+    operations = next(ops for other, ops in registers.items() if freeze(other) == key)
+    optional = (replace(op, returned=None) for op in window.possible)
+    few = History([*window.operations, *optional])
+    trials = (model.with_firsts({key: value}) for value in _maybe_first(operations))
+    return all(_status(few, trial, budget) == "violated" for trial in trials)
 
 
 def _status(operations: History, model: Model, budget: Budget) -> str:
@@ -109,18 +123,18 @@ def _status(operations: History, model: Model, budget: Budget) -> str:
     return "undecided" if race.undecided else "ok"
 
 
-def _maybe_first(operations: History) -> Iterator[State]:
-    """Yield the values that a register may have held at first, if that matters.
+def _maybe_first(operations: History) -> list[State]:
+    """Return the values that a register may have held at first, if that matters.
 
     Whatever took effect first had begun before anything returned. If it needed a value, that was
     there; if it wrote one, nobody saw what had been there.
     """
-    ends = [op.returned for op in operations if op.returned is not None and op.status == "ok"]
+    first_end = first_return(operations)
     seen: dict[State, None] = {}
     for op in operations:
-        if ends and op.invoked < min(ends) and op.status != "fail":
+        if op.invoked < first_end < math.inf and op.status != "fail":
             if op.f in READS and op.status == "ok":
                 seen[freeze(op.result)] = None
             elif op.f == "cas":
                 seen[freeze(op.value[0])] = None
-    yield from seen
+    return list(seen)

@@ -21,23 +21,28 @@ at which a window ends,
 2. then one of two operations, of which the other was among the 32 invoked last;
 3. else the operations are taken from the latest position such that everything between it and the
    return refutes from any state (if none does, from the beginning of the history), and those that
-   can be spared are left out one after the other.
+   can be spared are left out one after the other. In a long history, where an operation of unknown
+   outcome makes the state that the last one needs, those that need it too are tried first, with
+   the 32 invoked last.
 
 For a whole history, the returns behind the first refutation are tried as well: those where one
-operation needs a state that no operation makes, and where few operations lie between the latest
-position of step 3 and the return. The window with the fewest operations wins, the earliest of
-equals. So it need not be the smallest of all sets of operations that refute, but none is found in
-a simpler place. When the search runs out of steps, the smallest window found so far is returned;
-what is returned always refutes.
+operation needs a state that no operation makes, and those of the next 1,000 where few operations
+lie between the latest position of step 3 and the return. The window with the fewest operations
+wins, the earliest of equals. So it need not be the smallest of all sets of operations that refute,
+but none is found in a simpler place. When the search runs out of steps, the smallest window found
+so far is returned; what is returned always refutes.
 """
 
 from __future__ import annotations
 
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import accumulate, islice
+from operator import attrgetter
 
 from dsviz.check.linearizability_search.frontier import NEVER, Search
-from dsviz.check.linearizability_search.parts import began, helpful, in_order
+from dsviz.check.linearizability_search.parts import helpful, in_order
 from dsviz.check.linearizability_search.task import Task
 from dsviz.check.model import ANYWHERE, Model, State
 from dsviz.check.random_search.shrink import shrink
@@ -47,6 +52,8 @@ _NEAR = 32  # how many operations back a partner for a pair is looked for
 _EARLY = 16  # so near the beginning of the history, a window from there on is tried as well
 _FIRST = 4  # how many operations, counted from the end, are tried first
 _WIDE = 64  # the longest window that is looked for behind the first refutation
+_LATER = 1_000  # from how many starts such a window is looked for
+_LONG = 1_000  # more operations than these are too many to leave out one after the other
 _BEST = 8  # how many short windows are made minimal
 _STEPS_A_TRY = 50_000
 _ROOM = 20_000
@@ -81,6 +88,9 @@ class Refuter:
         self._model, self._left = model, steps
         self._certain = [task for task in tasks if task.required]
         self._changing = [task for task in tasks if not task.kind.keeps]
+        ends = [-NEVER if task.returned is None else task.returned for task in self._changing]
+        self._latest = list(accumulate(ends, max))  # the last return up to each of them
+        self._lasting = [number for number, end in enumerate(ends) if end == -NEVER]
         #: Operations that can be explained: from some state, from the beginning of the history.
         self._explicable: tuple[list[frozenset[Task]], ...] = ([], [])
 
@@ -100,6 +110,12 @@ class Refuter:
             if partner:
                 return self._window((partner, last))
             near, size = near[size:], 2 * size
+        if explained == NEVER and len(inside) > _LONG:
+            # An earlier reader may have used up the operation of unknown outcome, however long ago.
+            same = [task for task in inside[:-_NEAR] if task.kind.pin == last.kind.pin]
+            few = (*same[-_NEAR:], *inside[-_NEAR:])
+            if self._refutes(few, from_start=True):
+                return self._window(self._needed(few, last, from_start=True), from_start=True)
         count = self._latest_start(inside)
         # From the beginning of the history on, everything together is known to refute.
         tail = tuple(inside[-count:])
@@ -186,7 +202,10 @@ class Refuter:
         """Return the others that overlap the span of these operations and could help them."""
         begin = -NEVER if from_start else min(task.invoked for task in certain)
         end = max(task.returned for task in certain)
-        changing = began(self._changing, end)
+        first = bisect_left(self._latest, begin)  # before it, only what never returns overlaps
+        stop = bisect_right(self._changing, end, key=attrgetter("invoked"))
+        lasting = self._lasting[: bisect_left(self._lasting, min(first, stop))]
+        changing = [self._changing[number] for number in lasting] + self._changing[first:stop]
         self._left -= len(changing) // 8  # looking at them all costs time as well
         chosen = set(certain)
         overlapping = [
@@ -250,10 +269,8 @@ class Refuter:
         begin = -NEVER if best.from_start else best.operations[0].invoked
         inside = sum(task.invoked >= begin and task.returned <= best.end for task in certain)
         width = min(_WIDE, 2 * inside)
-        for index in range(len(certain)):
-            ahead = certain[index : index + width]
-            if ahead[-1].returned <= end:
-                continue
+        spans = (certain[index : index + width] for index in range(len(certain)))
+        for ahead in islice((span for span in spans if span[-1].returned > end), _LATER):
             search = self._search(ahead, look_ahead=False) if self._left > 0 else None
             if search is None:
                 return
