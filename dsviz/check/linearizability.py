@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from dsviz._prose import counted
 from dsviz.check.linearizability_search.explain import explain, with_operations
 from dsviz.check.linearizability_search.parts import began, objects
-from dsviz.check.linearizability_search.race import Budget, Race
+from dsviz.check.linearizability_search.race import Budget, Race, default_budget
 from dsviz.check.linearizability_search.window import Refuter, Window
 from dsviz.check.model import Model
 from dsviz.check.models import fitting
@@ -27,7 +27,6 @@ from dsviz.trace._history import History, Operation
 __all__ = ["Budget", "Judged", "judged", "linearizable"]
 
 NAME = "linearizable"
-_USUAL = Budget()
 _MOST_KEYS = 16
 _NO_OPERATIONS = "It checks the operations of a Client, and there were none."
 
@@ -36,7 +35,7 @@ Judgeable = Trace | History | Iterable[Operation]
 
 @any_workload
 def linearizable(
-    history: Judgeable, model: Model | None = None, budget: Budget = _USUAL
+    history: Judgeable, model: Model | None = None, budget: Budget | None = None
 ) -> Verdict:
     """Judge whether a history, or the history of a trace, is linearizable.
 
@@ -44,11 +43,12 @@ def linearizable(
     names of the operations). A violated verdict says at which time in ms it became certain: when
     the operation returned at which nothing was left that could explain the history so far. Its
     `operations` are the few that show it, ending with that one, and for a trace its `events` are
-    theirs. Raises DsvizError for an operation that the model does not know.
+    theirs. The default `budget` grows with the history. Raises DsvizError for an operation that
+    the model does not know.
     """
     ops = _operations(history)
     model = model or fitting(ops.operations)
-    race = Race(objects(ops.operations, model), model, budget)
+    race = Race(objects(ops.operations, model), model, budget or default_budget(len(ops)))
     refuted = race.first_refuted()
     if refuted is None:
         status = "undecided" if race.undecided else "ok"
@@ -76,7 +76,7 @@ class Judged:
     window: Window | None = None
 
 
-def judged(history: Judgeable, model: Model | None = None, budget: Budget = _USUAL) -> Judged:
+def judged(history: Judgeable, model: Model | None = None, budget: Budget | None = None) -> Judged:
     """Judge every key, and explain a violation by the shortest window found anywhere.
 
     `linearizable` explains the first moment at which a violation is certain; a shorter window
@@ -84,7 +84,7 @@ def judged(history: Judgeable, model: Model | None = None, budget: Budget = _USU
     """
     ops = _operations(history)
     model = model or fitting(ops.operations)
-    race = Race(objects(ops.operations, model), model, budget)
+    race = Race(objects(ops.operations, model), model, budget or default_budget(len(ops)))
     if race.all_refuted() is None:
         if race.undecided:
             return Judged("undecided", _gave_up(race))

@@ -216,6 +216,10 @@ def _parser() -> argparse.ArgumentParser:
         "--failed-cas", choices=["no-effect", "not-equal"],
         help="whether a failed cas only had no effect, or also means that the comparison failed",
     )  # fmt: skip
+    judge.add_argument(
+        "--steps", type=int, metavar="N",
+        help="the search's limit, for a history that is undecided (default: grows with its length)",
+    )  # fmt: skip
     judge.set_defaults(run=_judge)
 
     grade = commands.add_parser(
@@ -479,15 +483,14 @@ def _oncall(args: argparse.Namespace) -> int:
 
 
 def _judge(args: argparse.Namespace) -> int:
+    from dsviz.check.histories.reading import Reading, value_of
+    from dsviz.check.linearizability import Budget
     from dsviz.commands.judge import judge_files
 
-    if args.key is None and args.first is None and args.failed_cas is None:
-        return judge_files(args.files)
-    from dsviz.check.histories.reading import Reading, value_of
-
+    budget = None if args.steps is None else Budget(args.steps)
     first = {} if args.first is None else {"first": value_of(args.first)}
     reading = Reading(key=args.key, failed_cas=args.failed_cas, **first)
-    return judge_files(args.files, reading=reading)
+    return judge_files(args.files, budget=budget, reading=reading)
 
 
 def _grade(args: argparse.Namespace) -> int:

@@ -11,10 +11,11 @@ from dsviz._prose import counted
 from dsviz.check.histories.reading import Reading
 from dsviz.check.histories.recorded import read_history, shown_path
 from dsviz.check.histories.second_reading import judged_as_read
-from dsviz.check.linearizability_search.race import Budget
+from dsviz.check.linearizability_search.race import Budget, default_budget
 from dsviz.check.verdict import exit_status
 from dsviz.check.words import count_clients
 from dsviz.errors import DsvizError
+from dsviz.sim.garbage import garbage_seldom
 
 
 def judge_files(
@@ -38,7 +39,8 @@ def judge_files(
     statuses, is_unread = [], False
     for path in paths:
         try:
-            status, line = _judge(path, budget or Budget(), reading or Reading())
+            with garbage_seldom():
+                status, line = _judge(path, budget, reading or Reading())
         except DsvizError as error:
             print(error, file=err or sys.stderr, flush=True)
             is_unread = True
@@ -48,13 +50,16 @@ def judge_files(
     return 2 if is_unread else exit_status(statuses)
 
 
-def _judge(path: str | os.PathLike[str], budget: Budget, reading: Reading) -> tuple[str, str]:
+def _judge(
+    path: str | os.PathLike[str], budget: Budget | None, reading: Reading
+) -> tuple[str, str]:
     history, model = read_history(path, reading)
     if not history:
         raise DsvizError(
             f"{shown_path(path)}: the history has no client operations, so there is nothing to "
             "check"
         )
+    budget = budget or default_budget(len(history))
     found, note = judged_as_read(history, model, reading, budget)
     if found.status == "undecided":
         return found.status, f"undecided ({budget})"

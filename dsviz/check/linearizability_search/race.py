@@ -13,6 +13,7 @@ from dsviz.errors import DsvizError
 
 _TURN = 250  # steps of one key before the next has its turn
 _MORE = 100_000  # steps that the other keys may take in any case
+_STEPS_AN_OPERATION = 200  # ten busy clients need 10, and up to 100 with cas and timeouts
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +37,15 @@ class Budget:
 
     def __str__(self) -> str:
         return f"budget: {self.steps:,} steps, {self.configurations:,} configurations"
+
+
+_USUAL = Budget()
+
+
+def default_budget(operations: int) -> Budget:
+    """Return the budget for a history of this many operations: a long one gets more steps."""
+    steps = _STEPS_AN_OPERATION * operations
+    return Budget(steps) if steps > _USUAL.steps else _USUAL
 
 
 @dataclass
@@ -86,13 +96,15 @@ class Race:
 
     def _turn(self) -> None:
         """Give every key that is still running some steps."""
+        others = sum(search.size for search in self._running.values())
         for key, search in list(self._running.items()):
-            others = sum(s.size for s in self._running.values()) - search.size
+            others -= search.size
             before = search.steps
             turn = min(_TURN, max(1, self.budget.steps - self.steps))
             search.advance(turn, self.budget.configurations - others)
             self.steps += search.steps - before
             if search.outcome is None:
+                others += search.size
                 if self.refuted and self.steps >= self.budget.steps:
                     return
                 continue
