@@ -11,7 +11,7 @@ from pathlib import Path
 from benchmarks.capstone import capstone
 from benchmarks.grading import classes
 from benchmarks.growth import growth, plot
-from benchmarks.judging import long, recorded
+from benchmarks.judging import command, long, recorded
 from benchmarks.pictures import pictures
 from benchmarks.player import player
 from benchmarks.releases import releases
@@ -27,6 +27,7 @@ PARTS: dict[str, Callable[[bool, int, bool], list[Row]]] = {
     "memory": lambda quick, pairs, peers: memory(quick),
     "recorded": lambda quick, pairs, peers: recorded(pairs, peers),
     "long": lambda quick, pairs, peers: long(1_000 if quick else 10_000, pairs, peers),
+    "judge": lambda quick, pairs, peers: command(1_000 if quick else 100_000),
     "hunt": lambda quick, pairs, peers: hunts(5 if quick else 100, pairs),
     "exhaust": lambda quick, pairs, peers: searches(quick),
     "pictures": lambda quick, pairs, peers: pictures(quick),

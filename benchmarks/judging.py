@@ -1,12 +1,16 @@
-"""The judge: recorded histories beside Porcupine, and a long history with many clients."""
+"""The judge: recorded histories beside Porcupine, and long histories with many clients."""
 
 from __future__ import annotations
 
 import os
+import subprocess
+import sys
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from pathlib import Path
 from random import Random
 from statistics import median
+from tempfile import TemporaryDirectory
 from time import process_time
 
 from benchmarks.measure import allocated, seconds
@@ -117,7 +121,9 @@ def _beside_porcupine(
 # A long history -------------------------------------------------------------------------------
 
 
-def long_history(operations: int, clients: int, stale: bool = False, seed: int = 1) -> History:
+def long_history(
+    operations: int, clients: int, stale: bool = False, seed: int = 1, values: int = 5
+) -> History:
     """Return a history of a register that was linearizable, of clients that never rest.
 
     At each moment one client, drawn at random, begins an operation, or its operation takes
@@ -134,7 +140,7 @@ def long_history(operations: int, clients: int, stale: bool = False, seed: int =
         if now is None:
             if began < operations:
                 f = draw.choice(("read", "write"))
-                value = draw.randrange(5) if f == "write" else None
+                value = draw.randrange(values) if f == "write" else None
                 stage[client] = [began, f, value, position, False, None]
                 began, position = began + 1, position + 1
         elif not now[4]:
@@ -191,3 +197,75 @@ def _memory(judge: Callable[[], object]) -> Row:
         "memory of that judgement, at its peak", "MB", peak / 1e6, "≤", MEMORY_CAP_MB,
         "tracemalloc; the cap is Budget's 400,000 configurations of about 300 bytes",
     )  # fmt: skip
+
+
+# The whole command ----------------------------------------------------------------------------
+
+
+def with_timeouts(history: History, share: float = 0.02) -> History:
+    """Return the history with an unknown outcome for this share of its writes."""
+    draw = Random(1)
+    return History(
+        replace(op, status="info", returned=None, return_ms=None)
+        if op.f == "write" and draw.random() < share
+        else op
+        for op in history
+    )
+
+
+def with_stale_read(history: History) -> History:
+    """Return the history with a late read that gets the value of a write from halfway through."""
+    ops = list(history)
+    old = next(op for op in ops[len(ops) // 2 :] if op.f == "write" and op.status == "ok")
+    late = next(i for i in range(len(ops) * 9 // 10, len(ops)) if ops[i].f == "read")
+    ops[late] = replace(ops[late], result=old.value)
+    return History(ops)
+
+
+def as_edn(history: History) -> str:
+    """Return a history of one register as Jepsen writes it."""
+    events = []
+    for op in history:
+        # A process whose operation has an unknown outcome does nothing more.
+        process = int(op.process[1:]) if op.status == "ok" else len(history) + op.id
+        events.append((op.invoked, process, "invoke", op.f, op.value))
+        if op.returned is not None:
+            value = op.result if op.f == "read" else op.value
+            events.append((op.returned, process, op.status, op.f, value))
+    return "".join(
+        f"{{:index {at}, :time {at * 1_000_003}, :type :{kind}, :process {process}, "
+        f":f :{f}, :value {'nil' if value is None else value}}}\n"
+        for at, process, kind, f, value in sorted(events)
+    )
+
+
+def command(operations: int) -> list[Row]:
+    """Return the rows about ``python -m dsviz judge`` on a long file, from start to exit."""
+    unique = long_history(operations, 10, values=10**9)
+    cases = (
+        ("linearizable", unique, 0),
+        ("one stale read", with_stale_read(unique), 1),
+        ("2% timeouts, 5 values", with_timeouts(long_history(operations, 10)), 0),
+        ("2% timeouts, one stale read", with_stale_read(with_timeouts(unique)), 1),
+    )
+    rows = []
+    with TemporaryDirectory() as folder:
+        path = Path(folder) / "history"
+        for what, history, right in cases:
+            for notation, write in (("JSON lines", History.to_jsonl), ("EDN", as_edn)):
+                path.write_text(write(history), encoding="utf-8")
+                spent, status = _judge_command(path)
+                name = f"judge, {operations:,} operations in {notation}, {what}"
+                note = "" if status == right else f"exited with {status}, not with {right}."
+                rows.append(reaching(name, "s", None if note else spent, "≤", 3.0, note))
+    return rows
+
+
+def _judge_command(path: Path) -> tuple[float, int]:
+    """Return the command's CPU seconds and its exit status."""
+    before = os.times()
+    done = subprocess.run([sys.executable, "-m", "dsviz", "judge", path], capture_output=True)
+    after = os.times()
+    spent = after.children_user + after.children_system
+    spent -= before.children_user + before.children_system
+    return spent, done.returncode
