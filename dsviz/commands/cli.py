@@ -483,9 +483,12 @@ def _oncall(args: argparse.Namespace) -> int:
 
 
 def _judge(args: argparse.Namespace) -> int:
+    from dsviz.commands.judge import judge_files
+
+    if args.key is None and args.first is None and args.failed_cas is None and args.steps is None:
+        return judge_files(args.files)
     from dsviz.check.histories.reading import Reading, value_of
     from dsviz.check.linearizability import Budget
-    from dsviz.commands.judge import judge_files
 
     budget = None if args.steps is None else Budget(args.steps)
     first = {} if args.first is None else {"first": value_of(args.first)}

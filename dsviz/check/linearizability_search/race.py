@@ -13,7 +13,7 @@ from dsviz.errors import DsvizError
 
 _TURN = 250  # steps of one key before the next has its turn
 _MORE = 100_000  # steps that the other keys may take in any case
-_STEPS_AN_OPERATION = 200  # ten busy clients need 10, and up to 100 with cas and timeouts
+_STEPS_AN_OPERATION = 200  # ten busy clients need 7, and 100 or more with cas and timeouts
 
 
 @dataclass(frozen=True, slots=True)
