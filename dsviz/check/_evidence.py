@@ -103,16 +103,17 @@ class Operations:
     @classmethod
     def of(cls, scenario: Any, trace: Trace) -> Operations:
         """Count the operations of one run."""
-        rows = [row for row in trace.records if type(row) is tuple and row[2] in CLIENT_EVENTS]
-        started = {row[5]["op"]: row[5]["f"] for row in rows if row[2] == "invoke"}
+        events = trace.select(CLIENT_EVENTS)
+        started = {one.data["op"]: one.data["f"] for one in events if one.what == "invoke"}
+        succeeded = [one.data for one in events if one.what == "ok"]
         kinds = Counter[str](started.values())
         kinds |= Counter(_planned(scenario))
         return cls(
             kinds,
-            Counter([started.get(row[5]["op"], "") for row in rows if row[2] == "ok"]),
-            Counter([row[2] for row in rows]),
-            sum(row[2] == "ok" and row[5]["result"] is not None for row in rows),
-            rows[-1][0] if rows else 0.0,
+            Counter([started.get(one["op"], "") for one in succeeded]),
+            Counter([one.what for one in events]),
+            sum(one["result"] is not None for one in succeeded),
+            events[-1].time if events else 0.0,
         )
 
     def add(self, other: Operations) -> None:

@@ -27,7 +27,7 @@ def require(condition: object, reason: str) -> None:
 def require_no_exception(trace: Trace) -> None:
     """Raise `HandlerRaised` if a handler has raised an exception in this run."""
     if bug := _first_bug(trace):
-        raise HandlerRaised(bug[5])
+        raise HandlerRaised(bug.data)
 
 
 @contextmanager

@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 from dsviz.check.verdict import Verdict
-from dsviz.trace import Trace, _exception_text, _exceptions
+from dsviz.trace import Event, Trace, _exception_text, _exceptions
 
 NAME = "no errors"
 _DELIBERATE = re.compile(r"line \d+: (raise\b|None$|$)")  # code without a file shows no line
@@ -17,35 +17,34 @@ def no_exceptions(trace: Trace) -> Verdict:
 
     A node that has crashed passes most other checks.
     """
-    row = first_bug(trace)
-    if row is None:
+    crash = first_bug(trace)
+    if crash is None:
         return Verdict(NAME, "ok", "No handler raised an exception.")
-    sentence = f"A handler raised an exception, so {_exception_text(row).rstrip('.')}."
-    return Verdict(NAME, "violated", sentence, row[0], (row[1],))
+    sentence = f"A handler raised an exception, so {_exception_text(crash).rstrip('.')}."
+    return Verdict(NAME, "violated", sentence, crash.time, (crash.seq,))
 
 
-def first_bug(trace: Trace) -> tuple[Any, ...] | None:
-    """Return the row of the first crash by an exception that a disk fault does not explain."""
-    return next((row for row in _exceptions(trace) if not _is_about_its_disk(trace, row)), None)
+def first_bug(trace: Trace) -> Event | None:
+    """Return the first crash by an exception that a disk fault does not explain."""
+    return next((one for one in _exceptions(trace) if not _is_about_its_disk(trace, one)), None)
 
 
 def place_of_bug(trace: Trace) -> tuple[str, ...]:
     """Return the line and the type of that exception, which tell one bug from another."""
-    row = first_bug(trace)
-    if row is None:
+    crash = first_bug(trace)
+    if crash is None:
         return ()
-    *frames, error = row[5].splitlines()
+    *frames, error = crash.data.splitlines()
     return *frames[-1:], error.partition(":")[0]
 
 
-def _is_about_its_disk(trace: Trace, crash: tuple[Any, ...]) -> bool:
-    time, _, _, node, _, text, _, _ = crash
-    *frames, error = text.splitlines()
+def _is_about_its_disk(trace: Trace, crash: Event) -> bool:
+    *frames, error = crash.data.splitlines()
     if error.startswith("DiskError:"):
         return True
     is_deliberate = bool(frames and _DELIBERATE.search(frames[-1]))
-    faults = (event.data for event in trace.select("fault", until=time))
-    return is_deliberate and any(_damages_a_disk(one) and node in one.nodes for one in faults)
+    faults = (event.data for event in trace.select("fault", until=crash.time))
+    return is_deliberate and any(_damages_a_disk(one) and crash.node in one.nodes for one in faults)
 
 
 def _damages_a_disk(fault: Any) -> bool:

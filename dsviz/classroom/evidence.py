@@ -35,7 +35,7 @@ def evidence(submission: Submission, result: Result, student: str) -> dict[str, 
         if rule in runs and runs[rule]["events"] <= events:
             continue
         # What a student logs is free text, and their own feedback has it.
-        trace = replace(mark.trace, records=[row for row in mark.trace.rows if row[2] != "log"])
+        trace = replace(mark.trace, records=[tuple(one) for one in mark.trace if one.what != "log"])
         player = as_json(_run(replace(mark, trace=trace))) if events <= MOST_EVENTS else ""
         said = f"{mark.report.violation} {player}"
         runs[rule] = {

@@ -60,7 +60,7 @@ class JudgeExecute(NbGraderPreprocessor):
         "", help="path to the course secret, which gives each student different hidden seeds"
     ).tag(config=True)
     thorough = Bool(
-        True, help="search ten times as long; without it, grades are previews and are not exported"
+        True, help="search much longer; without it, grades are previews and are not exported"
     ).tag(config=True)
     no_sandbox = Bool(
         False, help="grade without the full sandbox, although a submission can then read the secret"

@@ -11,7 +11,6 @@ from statistics import median
 from typing import Any
 
 import jinja2
-from nbconvert.filters.markdown_mistune import markdown2html_mistune
 
 from dsviz.classroom.many import Row, evidence_path, final_points
 from dsviz.classroom.similarity import Group, similar
@@ -88,6 +87,9 @@ def _evidence(out: Path, row: Row) -> dict[str, Any]:
 
 def _rules(slug: str, runs: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
     """Return the rules that most students broke, each with the shortest run that shows it."""
+    # Slow to import, and a learner's grade loads this module too.
+    from nbconvert.filters.markdown_mistune import markdown2html_mistune
+
     counts = Counter(number for own in runs for number in own)
     texts = rule_texts(slug)
     rules = []

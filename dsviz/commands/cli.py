@@ -291,7 +291,7 @@ def _parser() -> argparse.ArgumentParser:
     depth = grade.add_mutually_exclusive_group()
     depth.add_argument(
         "--thorough", action="store_true",
-        help="search ten times as long, as is the default for a class and with a secret",
+        help="search several times as long, as is the default for a class and with a secret",
     )  # fmt: skip
     depth.add_argument(
         "--quick", action="store_true", help="a preview: a short search, and no file to import"

@@ -130,7 +130,9 @@ class Trace(Indexed):
     @per_trace
     def _events(self, kinds: tuple[str, ...] | None) -> list[Event]:
         """Return the events of some kinds, or all. A check may ask for them once per operation."""
-        rows = self.rows if kinds is None else [row for row in self.rows if row[2] in kinds]
+        rows = self.rows if kinds is None or "deliver" in kinds else self.records
+        if kinds is not None:  # a bare message has its receiver's name in that place
+            rows = [row for row in rows if row[2] in kinds and type(row) is tuple]
         return list(map(tuple.__new__, repeat(Event), rows))
 
     @per_trace
@@ -260,25 +262,24 @@ class Trace(Indexed):
         return trace
 
 
-@per_trace
-def _exceptions(trace: Trace) -> list[tuple]:
-    """Return the rows of the crashes that a handler caused by raising an exception."""
-    return [r for r in trace.records if r[2] == "crash" and type(r) is tuple and r[5]]
+def _exceptions(trace: Trace) -> list[Event]:
+    """Return the crashes that a handler caused by raising an exception."""
+    return [crash for crash in trace.select("crash") if crash.data]
 
 
-def _exception_text(row: tuple) -> str:
+def _exception_text(crash: Event) -> str:
     """Return which node raised an exception, when, in which line, and what it says."""
-    *where, error = row[5].splitlines()
+    *where, error = crash.data.splitlines()
     place = where[-1].rstrip(":") if where else "before its first line"
-    return f"{row[3]} crashed at {row[0]:,.0f} ms {place}: {error}"
+    return f"{crash.node} crashed at {crash.time:,.0f} ms {place}: {error}"
 
 
-def _first_bug(trace: Trace) -> tuple | None:
-    """Return the row of the first exception of a run, if there is one.
+def _first_bug(trace: Trace) -> Event | None:
+    """Return the first exception of a run, if there is one.
 
     A DiskError does not count: it is an injected fault, and crashing is the right response to it.
     """
-    bugs = (r for r in _exceptions(trace) if not r[5].splitlines()[-1].startswith("DiskError:"))
+    bugs = (e for e in _exceptions(trace) if not e.data.splitlines()[-1].startswith("DiskError:"))
     return next(bugs, None)
 
 

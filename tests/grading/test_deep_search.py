@@ -1,7 +1,6 @@
 """Crash points, odd values, long runs and the thorough grade."""
 
 import json
-from dataclasses import replace
 
 import pytest
 from labtools import ROOT
@@ -96,13 +95,13 @@ def test_only_a_long_run_may_hit_a_limit(server, is_cut_short):
     assert long.holds == bool(long._cut_short) == is_cut_short
 
 
-def test_a_thorough_search_begins_with_the_normal_one():
+def test_a_thorough_search_begins_with_the_normal_one_and_repeats_no_part():
     lab = lab_named(SLUG)
-    classes = executed(compiled(solution(lab).code()))
-    short = replace(lab, _searches=(replace(lab._searches[0], runs=20),))
-    both = [Explorer(one._searches[0], lambda: classes, 1) for one in (short, thorough_lab(short))]
-    normal, longer = ([(one.passes(), one.recipe) for _ in range(20)] for one in both)
-    assert normal == longer
+    classes, searches = executed(compiled(solution(lab).code())), thorough_lab(lab)._searches
+    assert searches[: len(lab._searches)] == lab._searches
+    parts = [Explorer(one, lambda: classes, 1) for one in searches if one.name == searches[0].name]
+    recipes = [(one.recipe, one.passes()) for one in parts for _ in range(10)]
+    assert len(set(recipes)) == len(recipes) == 30
 
 
 def test_a_worker_grades_thoroughly_and_reuses_no_normal_result():
@@ -110,12 +109,12 @@ def test_a_worker_grades_thoroughly_and_reuses_no_normal_result():
         task_of("ada", NOTEBOOK, ROOT, Settings(None, one)) for one in (False, True)
     )
     assert key != other
-    assert task.submission().lab._searches[0].runs == 10 * lab_named(SLUG)._searches[0].runs
+    assert task.submission().lab._searches == thorough_lab(lab_named(SLUG))._searches
 
 
 def test_the_result_of_a_thorough_grade_says_so(capsys):
     assert main(["grade", str(NOTEBOOK), "--thorough", "--json"]) == 0
     result = json.loads(capsys.readouterr().out)
-    runs = 10 * sum(one.runs for one in lab_named(SLUG)._searches)
+    runs = 7 * sum(one.runs for one in lab_named(SLUG)._searches)
     assert (result["points"], result["thorough"]) == (10, True)
     assert f"a search of {runs:,} more" in result["checks"][-1]["sentence"]

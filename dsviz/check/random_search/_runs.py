@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from dsviz._prose import counted
 from dsviz.check._evidence import NOTHING, Checks, Finding, Operations
 from dsviz.check.random_search.found import runs_of
-from dsviz.trace import CLIENT_EVENTS, Trace
+from dsviz.trace import Trace
 
 _MESSAGES = ("deliver", "drop", "flight")
 
@@ -28,14 +28,11 @@ class Run(NamedTuple):
     @classmethod
     def of(cls, scenario: Any, trace: Trace, verdicts: Iterable[Any], faults: Sequence[Any]) -> Run:
         """Describe a run. `faults` are those that the search relies on."""
-        # One pass over all events, because a search does this for every run.
-        rows = [row for row in trace.records if row[2] in CLIENT_EVENTS and type(row) is tuple]
-        brief = Trace(trace.name, trace.seed, trace.duration, trace.nodes, records=rows)
-        operations = Operations.of(scenario, brief)
+        operations = Operations.of(scenario, trace)
         if operations.kinds:
             times, last = [], trace.duration if operations.unfinished else operations.last
         else:
-            times = [row[0] for row in trace.rows if row[2] in _MESSAGES]
+            times = [event.time for event in trace.select(_MESSAGES)]
             last = max(times, default=trace.duration)
         network = getattr(scenario, "network", None)
         return cls(

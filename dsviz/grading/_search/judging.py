@@ -15,7 +15,7 @@ from dsviz.grading.lab import Check, Lab, Mark, with_classes_named
 
 SAMPLE = 8  # recipes of a lab that the judge always runs itself
 THOROUGH = 3  # times the normal number of runs, in each further part of a thorough search
-PARTS = 3
+PARTS = 2
 FALLBACK = 4  # if a search does not finish, the judge runs one recipe for so many of its runs
 MOST_FAILURES = 3  # without a breach; each may have meant waiting for an endless loop
 

@@ -104,7 +104,7 @@ def search_outcome(
     if mark is None:
         more = f"Grading repeats this search with other seeds. To try one, add `seed={seed + 1}`."
         if not lab._thorough:
-            more += " To search ten times as long, as an instructor can, add `thorough=True`."
+            more += " To search much longer, as an instructor can, add `thorough=True`."
         cut = (
             f"The search is incomplete: it stopped {cut_short} of its long runs early, because "
             "your nodes sent very many messages or set very many timers."
