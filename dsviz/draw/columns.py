@@ -66,7 +66,13 @@ def keep_beside(trace: Trace, made: dict[str, Any]) -> dict[str, Any]:
 
 def as_json(payload: Mapping[str, Any]) -> str:
     """Return columns as the shortest JSON, the same on every run."""
-    return json.dumps(payload, separators=(",", ":"), ensure_ascii=False, default=array.tolist)
+    return json.dumps(
+        payload,
+        separators=(",", ":"),
+        ensure_ascii=False,
+        check_circular=False,  # columns have no cycles, and looking for them takes time
+        default=array.tolist,
+    )
 
 
 def _table(*names: str) -> dict[str, list]:

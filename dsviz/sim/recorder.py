@@ -113,11 +113,12 @@ class Recorder(Kernel):
 
     def _note(self, slot: Slot, shown: list[views.View], failure: Frame | None = None) -> None:
         shown = _add_label(shown, slot.template.__label__)
-        frames = dict(self._frame(slot.name, view) for view in shown)
+        frames = dict([self._frame(slot.name, view) for view in shown])
         if failure:
             frames[slot.name, "error", "data_views() failed", slot.name, ""] = failure
-        for key in {**self._by_node.get(slot.name, {}), **frames}:
-            track, frame = self._track(key), frames.get(key)
+        own = self._by_node.get(slot.name, {})
+        for key in own | frames:
+            track, frame = own.get(key) or self._track(key), frames.get(key)
             if not track["frames"] or track["frames"][-1] != frame:
                 track["t"].append(round(self.now, 3))
                 track["frames"].append(frame)

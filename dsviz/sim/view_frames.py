@@ -38,14 +38,17 @@ class Colors:
 
     def cell(self, value: Any) -> list[Any]:
         """Return a value as a cell."""
-        text, group = entry = views.as_entry(value)
+        if not isinstance(value, views.Entry):
+            return [str(value), "", -1]
+        text, group = value
         named = group is None or (isinstance(group, str) and group in str(text))
-        return [str(text), "" if named else str(group), self.of(group), *_style(entry)]
+        return [str(text), "" if named else str(group), self.of(group), *_style(value)]
 
 
 def _style(entry: views.Entry) -> list[str]:
-    styled = isinstance(entry, views.Tombstone | views.Shadowed)
-    return ["tombstone" if isinstance(entry, views.Tombstone) else "shadowed"] if styled else []
+    if isinstance(entry, views.Tombstone):
+        return ["tombstone"]
+    return ["shadowed"] if isinstance(entry, views.Shadowed) else []
 
 
 def frame_of(view: views.View | _figures.Figure, node: str, colors: Colors) -> Frame:
@@ -85,15 +88,15 @@ def _queue(view: views.Queue, node: str, colors: Colors) -> Frame:
 
 
 def _table(view: views.Table, node: str, colors: Colors) -> Frame:
-    marked = [key for key in view.marks if key in view.rows][:MOST_ROWS]
-    newest = [key for key in reversed(list(view.rows)) if key not in marked]
-    shown = {*marked, *newest[: MOST_ROWS - len(marked)]}
+    cell, marks, is_wide = colors.cell, view.marks, len(view.columns) > 2
     rows: list[dict[str, Any]] = []
-    for key in (key for key in view.rows if key in shown):
+    for key in _shown_keys(view):
         value = view.rows[key]
-        values = value if isinstance(value, tuple) and len(view.columns) > 2 else (value,)
-        cells = [colors.cell(one) for one in (key, *values)]
-        mark = str(view.marks.get(key, ""))
+        if is_wide and isinstance(value, tuple):
+            cells = [cell(key), *map(cell, value)]
+        else:
+            cells = [cell(key), cell(value)]
+        mark = str(marks.get(key, ""))
         rows.append({"label": node, "cells": cells, "note": mark, "warning": bool(mark)})
     left_out = len(view.rows) - len(rows)
     if left_out or not rows:
@@ -101,6 +104,16 @@ def _table(view: views.Table, node: str, colors: Colors) -> Frame:
             {"label": node, "cells": [], "note": f"and {left_out:,} more" if rows else "empty"}
         )
     return {"rows": rows, "columns": [str(name) for name in view.columns]}
+
+
+def _shown_keys(view: views.Table) -> Iterable[Any]:
+    """Return the keys of the rows that there is room for: the marked ones, then the newest."""
+    if len(view.rows) <= MOST_ROWS:
+        return view.rows
+    marked = [key for key in view.marks if key in view.rows][:MOST_ROWS]
+    newest = [key for key in reversed(list(view.rows)) if key not in marked]
+    shown = {*marked, *newest[: MOST_ROWS - len(marked)]}
+    return [key for key in view.rows if key in shown]
 
 
 def _ownership(view: views.Ownership, colors: Colors) -> Frame:
