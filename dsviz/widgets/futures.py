@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cached_property
@@ -111,7 +112,8 @@ class Runs:
     """
 
     KEPT = 8
-    LONG = 4_000  # events of a run of which the first picture shows a part
+    # Events of a run of which the first picture shows a part. Python is slower in a browser.
+    LONG = 1_000 if sys.platform == "emscripten" else 4_000
     _SETTLING = 40  # or so many events that settling adds to it
 
     def __init__(
