@@ -85,6 +85,8 @@ def _calls(tree: ast.Module) -> list[ast.Call]:
     """Return the calls that declare a question."""
     aliases = (alias for node in _kit_imports(tree) for alias in node.names)
     names = {alias.asname or alias.name for alias in aliases if alias.name in DECLARERS}
+    if not names:  # most files, and walking their trees takes a second
+        return []
     calls = (node for node in ast.walk(tree) if isinstance(node, ast.Call))
     return [call for call in calls if isinstance(call.func, ast.Name) and call.func.id in names]
 
