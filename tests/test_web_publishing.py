@@ -41,7 +41,7 @@ def site(tmp_path):
 
 @pytest.fixture
 def new(tmp_path):
-    return stamped(tmp_path / "new", "review/new.html")
+    return stamped(tmp_path / "new", "review/new.html", "review/other.html")
 
 
 def refused(site, new, message):
@@ -62,6 +62,23 @@ def test_a_build_replaces_the_earlier_one_and_keeps_what_the_host_needs(site, ne
     assert set(contents(site)) == {*contents(new), *kept, ".nojekyll"}
     assert contents(new).items() <= contents(site).items()
     assert not (site / "course").exists()
+
+
+def test_only_the_files_that_differ_are_written_again(site, new, monkeypatch):
+    write(new / "app/page.js", "<head><head/>")  # as long as the earlier one
+    for folder in (site, new):
+        write(folder / "app/same.js")
+        stamp(folder)
+    written, really_write = [], _folder.write_atomically
+
+    def noted(path, content):
+        written.append(path.name)
+        really_write(path, content)
+
+    monkeypatch.setattr(_folder, "write_atomically", noted)
+    replace_site(site, new, for_class=False)
+    assert "same.js" not in written
+    assert contents(new).items() <= contents(site).items()
 
 
 @pytest.mark.parametrize(

@@ -46,17 +46,23 @@ def replaceable_files(folder: Path, for_class: bool) -> list[Path]:
 def replace_site(folder: Path, site: Path, for_class: bool) -> None:
     """Copy a finished site into `folder`, in place of the earlier one."""
     old = replaceable_files(folder, for_class)  # again, because a build takes minutes
+    same = {file for file in old if _is_same(file, site / file.relative_to(folder))}
     # The manifest changes between the two sites, so it lists whatever an interruption leaves.
     for file in old:
-        if file != folder / MANIFEST:
+        if file != folder / MANIFEST and file not in same:
             file.unlink()
     for path in sorted(folder.glob("*/**/"), reverse=True):
         if not any(part.startswith(".") for part in path.relative_to(folder).parts):
             with suppress(OSError):  # it is not empty
                 path.rmdir()
     for file in sorted(_files_in(site), key=lambda one: one != site / MANIFEST):
-        write_atomically(folder / file.relative_to(site), file.read_bytes())
+        if (copy := folder / file.relative_to(site)) not in same:
+            write_atomically(copy, file.read_bytes())
     (folder / ".nojekyll").touch()  # or GitHub Pages leaves out _static/
+
+
+def _is_same(old: Path, new: Path) -> bool:
+    return new.is_file() and old.read_bytes() == new.read_bytes()
 
 
 def _files_in(folder: Path, is_top: bool = False) -> Iterator[Path]:
