@@ -160,7 +160,7 @@ bench: $(BENCH)
 clean: dsviz/lab_settings.json
 	@$(if $(LENT)$(FOREIGN),echo "$(VENV) is not this folder's environment: it was left alone.",rm -rf "$(VENV)")
 	@rm -rf .pytest_cache .ruff_cache .mypy_cache .hypothesis *.egg-info
-	@rm -rf build/lib build/bdist.* build/bench.json build/skipped-tests.txt
+	@rm -rf build/lib build/bdist.* build/bench.json build/skipped-tests.txt build/site-cache
 	@rmdir build 2>/dev/null || [ ! -d build ] || echo "The rest of build/ may have files of yours: it was left alone."
 	@for folder in benchmarks course dsviz labs solutions tests; do [ ! -d $$folder ] \
 	  || find $$folder -name __pycache__ -prune -exec rm -rf {} +; done

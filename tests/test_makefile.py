@@ -168,7 +168,7 @@ def test_wheels_fails_if_a_platform_lacks_a_wheel(checkouts):
 def test_clean_removes_only_what_make_has_written(checkouts):
     main = checkouts / "main"
     theirs = ("build/site/.git/HEAD", "build/notes", "dist/mine", "labs/.ipynb_checkpoints/a.ipynb")
-    for name in (*theirs, "build/bench.json", "build/lib/a.py"):
+    for name in (*theirs, "build/bench.json", "build/lib/a.py", "build/site-cache/theme.gz"):
         (main / name).parent.mkdir(parents=True, exist_ok=True)
         (main / name).touch()
     assert make(main, "clean").returncode == 0

@@ -41,6 +41,7 @@ WEEKLY = (
     "tests/test_tiers.py",
     "tests/test_types.py",
     "tests/test_untimed.py",
+    "tests/test_web_cache.py::test_a_site_built_again_equals_a_clean_one",
     "tests/test_what_ifs.py::test_a_promised_repair_withstands_the_same_faults",
     "tests/test_what_ifs.py::test_no_late_fault_takes_damage_back",
     "tests/test_what_ifs.py::test_the_whole_sweep",
@@ -93,6 +94,7 @@ EXTENDED = (
     "tests/test_slides.py",
     "tests/test_stray_files.py",
     "tests/test_web.py",
+    "tests/test_web_cache.py",
     "tests/test_web_publishing.py",
     "tests/widgets/test_lab_checks.py",
     # Every reference solution, a right and three wrong answers to each lab, and the sandbox.

@@ -1,7 +1,7 @@
 """Puts the pages into sphinx-book-theme, which provides the sidebar, contents and color modes.
 
-Sphinx reads only an outline of each page: its headings, and the pages below it. The body is HTML
-by then, and replaces the outline just before the page is written.
+Sphinx reads only an outline of each page: its headings, and the pages below it. It writes
+placeholders for the body and the data, so its output can be reused until a heading changes.
 """
 
 from __future__ import annotations
@@ -13,14 +13,16 @@ import shutil
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Any
+from typing import Any, NamedTuple
 
 from docutils import nodes
+from jinja2.utils import htmlsafe_json_dumps
 from sphinx.application import Sphinx
 from sphinx.util.docutils import docutils_namespace
 
 from dsviz import __version__
 from dsviz.content._paths import catalog
+from dsviz.web._cache import Cache
 from dsviz.web.app import HERE
 from dsviz.web.contents import Entry, contents
 from dsviz.web.front import FRONT, TITLE
@@ -49,42 +51,80 @@ SETTINGS = {
 #: What the theme ships and no page loads. The icons come from a font instead of fontawesome.js.
 UNUSED = shutil.ignore_patterns("*.map", "*.html", "locales", "fontawesome.js", "*.po", "*.mo")
 UNDERLINES = "=-~^+*"
+#: In the place of a variable of templates/layout.html.
+_PLACEHOLDER = re.compile(r"@@(\w+)@@")
 
 
-def write_book(pages: Sequence[Page], folder: Path) -> None:
+class _Outline(NamedTuple):
+    """What Sphinx knows of a page: reStructuredText, and the id of each heading."""
+
+    text: str
+    ids: list[str]
+    has_data: bool
+
+
+def write_book(pages: Sequence[Page], folder: Path, cache: Cache) -> None:
     """Write the pages, and the theme's files, into `folder`."""
-    by_name = {_name(page.address): page for page in pages}
     sidebar = contents(pages)
     entries = [one for group in sidebar.values() for one in group]
-    below = {one.address: {"": one.below} for one in entries if one.below}
+    below = {one.address: {"": one.below} for one in entries if one.below} | {FRONT: sidebar}
+    outlines = {
+        _name(page.address): _Outline(
+            _outline(page, below.get(page.address, {})),
+            [section.id for section in page.sections],
+            bool(page.data),
+        )
+        for page in pages
+    }
+    files, _ = cache.get("theme", _themed, outlines, _issues_url())
     tables = {"progress": progress_table(), "steps": _steps_table(), "paths": catalog()}
+    shared = {name: _as_json(table) for name, table in tables.items()}
+    for page in pages:
+        values = shared | {"body": page.body, "lesson": _as_json(page.data)}
+        files[page.address] = _filled(files[page.address].decode(), values).encode()
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content)
+
+
+def _as_json(data: object) -> str:
+    return htmlsafe_json_dumps(data, sort_keys=True)
+
+
+def _filled(html: str, values: Mapping[str, str]) -> str:
+    return _PLACEHOLDER.sub(lambda found: values.get(found[1], found[0]), html)
+
+
+def _themed(outlines: Mapping[str, _Outline], issues_url: str) -> dict[str, bytes]:
+    """Return the pages with their placeholders, and the theme's files, by their paths."""
 
     def use_our_ids(app: Sphinx, tree: nodes.document) -> None:
-        sections = by_name[app.env.docname].sections
-        for node, section in zip(tree.findall(nodes.section), sections, strict=True):
-            node["ids"] = [section.id]
+        ids = outlines[app.env.docname].ids
+        for node, id in zip(tree.findall(nodes.section), ids, strict=True):
+            node["ids"] = [id]
 
-    def use_our_body(_app: Sphinx, name: str, _template: str, context: Any, _tree: Any) -> None:
-        if name in by_name:
-            context.update(body=by_name[name].body, lesson=by_name[name].data, **tables)
-        context.update(dsviz_version=__version__, issues_url=_issues_url())
+    def use_placeholders(_app: Sphinx, name: str, _template: str, context: Any, _tree: Any) -> None:
+        if name in outlines:
+            names = ["body", "progress", "steps", "paths", *["lesson"] * outlines[name].has_data]
+            context.update({one: f"@@{one}@@" for one in names})
+        context.update(dsviz_version=__version__, issues_url=issues_url)
 
     with TemporaryDirectory() as scratch, docutils_namespace():
         source, made = Path(scratch, "source"), Path(scratch, "html")
-        for name, page in by_name.items():
-            links = sidebar if page.address == FRONT else below.get(page.address, {})
+        for name, outline in outlines.items():
             file = source / f"{name}.rst"
             file.parent.mkdir(parents=True, exist_ok=True)
-            file.write_text(_outline(page, links), encoding="utf-8")
+            file.write_text(outline.text, encoding="utf-8")
         trees = Path(scratch, "trees")
         app = Sphinx(source, None, made, trees, "html", dict(SETTINGS), status=io.StringIO())
         app.connect("doctree-read", use_our_ids, priority=100)  # before the contents are collected
-        app.connect("html-page-context", use_our_body)
+        app.connect("html-page-context", use_placeholders)
         app.build()
-        shutil.copytree(made / "_static", folder / "_static", ignore=UNUSED)
-        for page in pages:
-            (folder / page.address).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(made / page.address, folder / page.address)
+        kept = Path(scratch, "kept")
+        shutil.copytree(made / "_static", kept / "_static", ignore=UNUSED)
+        static = (path.relative_to(kept).as_posix() for path in kept.rglob("*") if path.is_file())
+        paths = [*static, *(f"{name}.html" for name in outlines)]
+        return {path: (made / path).read_bytes() for path in paths}
 
 
 def _issues_url() -> str:

@@ -3,24 +3,27 @@
 from __future__ import annotations
 
 import os
+import shutil
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from concurrent.futures import Executor, ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from dsviz import shipped
-from dsviz._files import write_atomically
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
 from dsviz.student_package import build_student_package
 from dsviz.student_package.contents import student_files
 from dsviz.student_package.wheel import FILENAME
+from dsviz.web._cache import Cache
 from dsviz.web._folder import replace_site, replaceable_files
 from dsviz.web._lab_page import LabPage
 from dsviz.web._offline import stamp
-from dsviz.web.app import ROOT, write_app
+from dsviz.web.app import PACKAGE, ROOT, write_app
 from dsviz.web.book import write_book
 from dsviz.web.contents import _accessibility_page, labs_page
 from dsviz.web.front import FRONT, front_page
@@ -39,6 +42,8 @@ BESIDE = (
 
 #: Code that names this lesson checks serializability. No other page has to download networkx.
 _NEEDS_NETWORKX = '("22-transactions'
+_CACHE = ROOT / "build/site-cache"
+_MAX_WORKERS = 4  # each needs a few hundred MB
 
 
 class _ClassSite(NamedTuple):
@@ -46,6 +51,16 @@ class _ClassSite(NamedTuple):
 
     hints: int
     solutions: bool
+
+
+class _Converted(NamedTuple):
+    """What a `Lesson` has made of a notebook. It is the same in a site for a class."""
+
+    body: str
+    data: dict[str, Any]
+    files: dict[str, bytes]
+    modules: dict[str, tuple[str, str]]
+    needs_networkx: bool
 
 
 def build(folder: Path, names: Sequence[str] = (), _class: _ClassSite | None = None) -> str:
@@ -67,10 +82,10 @@ def build(folder: Path, names: Sequence[str] = (), _class: _ClassSite | None = N
     try:
         replaceable_files(folder, for_class)
         # A build that fails or is interrupted leaves the earlier site as it was.
-        with TemporaryDirectory() as scratch:
+        with TemporaryDirectory() as scratch, _threads() as threads:
             os.environ["DSVIZ_HOME"] = str(Path(scratch, "nobody"))  # not the builder's own answers
             site = Path(scratch, "site")
-            pages, megabytes = _write_site(site, notebooks, _class)
+            pages, megabytes = _write_site(site, notebooks, _class, threads)
             size = sum(file.stat().st_size for file in site.rglob("*") if file.is_file()) / 1e6
             replace_site(folder, site, for_class)
     except OSError as error:
@@ -81,33 +96,47 @@ def build(folder: Path, names: Sequence[str] = (), _class: _ClassSite | None = N
     )
 
 
+@contextmanager
+def _threads() -> Iterator[Executor]:
+    """Yield threads that wait for other processes. After an error, they start no more work."""
+    threads = ThreadPoolExecutor(min(os.cpu_count() or 1, _MAX_WORKERS))
+    try:
+        yield threads
+    finally:
+        threads.shutdown(cancel_futures=True)
+
+
 def _write_site(
-    folder: Path, notebooks: list[Path], _class: _ClassSite | None
+    folder: Path, notebooks: list[Path], _class: _ClassSite | None, threads: Executor
 ) -> tuple[int, float]:
     """Write a site into a new folder; return its number of pages, and the megabytes of Python."""
     student = None if _class is None else student_files(*_class)
     built = [one for one in concepts() if ROOT / f"course/{one.slug}.ipynb" in notebooks]
     sheets = review_pages(built)  # first, so that a lesson that lacks a part is reported at once
+    cache = Cache(_CACHE, PACKAGE, preload=["dsviz.web._worker"])
+    converted = threads.map(lambda path: cache.get(_address(path), _convert, path), notebooks)
     downloads = write_app(folder / "app", student)
     with_grader = downloads | {"grader.zip": (folder / "app/grader.zip").stat().st_size}
     megabytes = round(sum(downloads.values()) / 1e6, 1)
-    front = _page(front_page(megabytes), FRONT, folder, downloads)
-    lessons = []
-    for number, path in enumerate(notebooks, 1):
-        print(f"[{number}/{len(notebooks)}] {_address(path)}", file=sys.stderr)
-        if path.is_relative_to(ROOT / "labs"):
-            lessons.append(_page(LabPage(path), _address(path), folder, with_grader))
-        else:
-            lessons.append(_page(Lesson(path), _address(path), folder, downloads))
-    for figure in shipped.own_figures():
-        write_atomically(folder / figure.relative_to(ROOT), figure.read_bytes())
+    package = _write_package(folder / "labs", _class) if any(map(_is_lab, notebooks)) else ""
+    front = _page(cache.get(FRONT, _convert_front, megabytes)[0], FRONT, folder, downloads)
+    lessons: list[Page] = []
+    for path, (lesson, is_reused) in zip(notebooks, converted, strict=True):
+        address, note = _address(path), " (reused)" if is_reused else ""
+        print(f"[{len(lessons) + 1}/{len(notebooks)}] {address}{note}", file=sys.stderr)
+        lessons.append(_page(lesson, address, folder, with_grader if _is_lab(path) else downloads))
     glossary = glossary_page()
+    # The front page and the review sheets only repeat what the lessons say.
+    index = threads.submit(write_index, [*lessons, by_term(glossary)], folder / "search")
+    for figure in shipped.own_figures():
+        copy = folder / figure.relative_to(ROOT)
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(figure, copy)
     pages = [front, *lessons, *sheets, glossary, _accessibility_page()]
     if labs := [page for page in lessons if page.address.startswith("labs/")]:
-        pages.append(labs_page(labs, _write_package(folder / "labs", _class)))
-    write_book(pages, folder)
-    # The front page and the review sheets only repeat what the lessons say.
-    write_index([*lessons, by_term(glossary)], folder / "search")
+        pages.append(labs_page(labs, package))
+    write_book(pages, folder, cache)
+    index.result()
     (folder / "app/service-worker.js").rename(folder / "service-worker.js")
     stamp(folder)
     return len(pages), megabytes
@@ -129,22 +158,40 @@ def _address(notebook: Path) -> str:
     return notebook.relative_to(ROOT).with_suffix(".html").as_posix()
 
 
-def _page(lesson: Lesson, address: str, site: Path, downloads: dict[str, int]) -> Page:
-    """Run a notebook, write the files that its page fetches, and return the page."""
+def _is_lab(notebook: Path) -> bool:
+    return notebook.is_relative_to(ROOT / "labs")
+
+
+def _convert(notebook: Path) -> _Converted:
+    return _run(LabPage(notebook) if _is_lab(notebook) else Lesson(notebook))
+
+
+def _convert_front(megabytes: float) -> _Converted:
+    return _run(front_page(megabytes))
+
+
+def _run(lesson: Lesson) -> _Converted:
     body = lesson.body()
-    if any(_NEEDS_NETWORKX in "".join(cell["source"]) for cell in lesson.cells):
+    networkx = any(_NEEDS_NETWORKX in "".join(cell["source"]) for cell in lesson.cells)
+    return _Converted(body, lesson.data(), lesson.files, lesson.modules, networkx)
+
+
+def _page(lesson: _Converted, address: str, site: Path, downloads: dict[str, int]) -> Page:
+    """Write the files that a notebook's page fetches, and return the page."""
+    body = lesson.body
+    if lesson.needs_networkx:
         downloads = downloads | {"networkx.zip": (site / "app/networkx.zip").stat().st_size}
     if address in [f"course/{one.slug}.html" for one in concepts()]:
-        body = body.replace("</h1>", "</h1>" + BESIDE.format(lesson.name), 1)
-    _write_parts(lesson, (site / address).parent, site)
-    return page_of(address, body, {**lesson.data(), "downloads": downloads})
+        body = body.replace("</h1>", "</h1>" + BESIDE.format(Path(address).stem), 1)
+    _write_parts(lesson, (site / address).with_suffix(""), site)
+    return page_of(address, body, {**lesson.data, "downloads": downloads})
 
 
-def _write_parts(lesson: Lesson, beside: Path, site: Path) -> None:
+def _write_parts(lesson: _Converted, folder: Path, site: Path) -> None:
     """Write what a page fetches when a reader comes to it."""
-    (beside / lesson.name).mkdir(parents=True)
+    folder.mkdir(parents=True)
     for name, content in lesson.files.items():
-        (beside / lesson.name / name).write_bytes(content)
+        (folder / name).write_bytes(content)
     widgets = site / "app/widgets"
     widgets.mkdir(exist_ok=True)
     for name, (script, style) in lesson.modules.items():
