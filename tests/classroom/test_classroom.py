@@ -246,7 +246,7 @@ def test_a_run_that_was_ended_leaves_nothing_running_and_goes_on(stubs, how):
     kept = {path: path.stat().st_mtime_ns for path in (stubs / "out" / "results").glob("*.json")}
     assert 1 <= len(kept) < 5
     if how == signal.SIGINT:
-        assert re.fullmatch(r"stopped: .* the same command to resume\n", err)
+        assert re.fullmatch(r"Grading .*\nstopped: .* the same command to resume\n", err)
         assert run.returncode == 130
     assert out == ""
     assert grade_class([stubs / "in"], Options(stubs / "out", jobs=1)) == 0
