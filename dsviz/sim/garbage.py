@@ -49,7 +49,7 @@ def _call_old() -> None:
     """
     global _never_looked_at, _blocks_alive
     young = gc.get_count()[0]
-    if young < FEW:
+    if young < FEW or gc.get_threshold()[0] >= SELDOM:  # a search's garbage must not pile up
         return
     _never_looked_at += young
     if _never_looked_at >= MANY:

@@ -71,11 +71,10 @@ class Kernel(Timing):
     def handler_names(self, cls: type) -> list[str]:
         """Return the names of the methods of a node's class that handle messages and timers."""
         if cls not in self._handlers:
-            self._handlers[cls] = [
-                name
-                for name in dir(cls)
-                if name.startswith("on_") and name != "on_start" and not name.startswith("on_disk_")
-            ]
+            names = {n for base in cls.__mro__[:-1] for n in vars(base) if n[:3] == "on_"}
+            self._handlers[cls] = sorted(
+                name for name in names if name != "on_start" and not name.startswith("on_disk_")
+            )
         return self._handlers[cls]
 
     # The loop ---------------------------------------------------------------------------------

@@ -359,6 +359,7 @@ def _outcome(op: Op, status: str, result: Any) -> str:
     if status != "ok":
         return f"{request_text(op.f, op.key, None)}: {'unknown' if status == 'info' else 'failed'}"
     asked = request_text(op.f, op.key, op.value)
-    if op.value is not None or isinstance(result, Mapping):  # too much to be said under a node
+    is_table = type(result) not in ATOMS and isinstance(result, Mapping)
+    if op.value is not None or is_table:  # too much to be said under a node
         return f"{asked}: ok"
     return f"{asked} → {'nothing' if result is None else result}"

@@ -30,7 +30,11 @@ class Proposal(NamedTuple):
 def thorough_lab(lab: Lab) -> Lab:
     """Return a lab with further searches after its own, which can run side by side."""
     parts = [(part, one) for part in range(1, 1 + PARTS) for one in lab._searches]
-    further = (replace(one, runs=THOROUGH * one.runs, part=part) for part, one in parts)
+    # What odd values and long runs find, they find in their first few runs.
+    further = (
+        replace(one, runs=one.runs * (1 if one.is_extreme else THOROUGH), part=part)
+        for part, one in parts
+    )
     return replace(lab, _searches=(*lab._searches, *further), _thorough=True)
 
 
