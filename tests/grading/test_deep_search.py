@@ -115,6 +115,6 @@ def test_a_worker_grades_thoroughly_and_reuses_no_normal_result():
 def test_the_result_of_a_thorough_grade_says_so(capsys):
     assert main(["grade", str(NOTEBOOK), "--thorough", "--json"]) == 0
     result = json.loads(capsys.readouterr().out)
-    runs = sum(one.runs * (3 if one.is_extreme else 7) for one in lab_named(SLUG)._searches)
+    runs = sum(one.runs * (3 if one.is_extreme else 6) for one in lab_named(SLUG)._searches)
     assert (result["points"], result["thorough"]) == (10, True)
     assert f"a search of {runs:,} more" in result["checks"][-1]["sentence"]

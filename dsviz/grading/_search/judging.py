@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import replace
+from math import ceil
 from typing import NamedTuple
 
 from dsviz.check.explorer.explorer import long_recipes
@@ -14,7 +15,7 @@ from dsviz.grading._search.runs import Search, crash_sample, sample
 from dsviz.grading.lab import Check, Lab, Mark, with_classes_named
 
 SAMPLE = 8  # recipes of a lab that the judge always runs itself
-THOROUGH = 3  # times the normal number of runs, in each further part of a thorough search
+THOROUGH = 2.5  # times the normal number of runs, in each further part of a thorough search
 PARTS = 2
 FALLBACK = 4  # if a search does not finish, the judge runs one recipe for so many of its runs
 MOST_FAILURES = 3  # without a breach; each may have meant waiting for an endless loop
@@ -32,7 +33,7 @@ def thorough_lab(lab: Lab) -> Lab:
     parts = [(part, one) for part in range(1, 1 + PARTS) for one in lab._searches]
     # What odd values and long runs find, they find in their first few runs.
     further = (
-        replace(one, runs=one.runs * (1 if one.is_extreme else THOROUGH), part=part)
+        replace(one, runs=one.runs if one.is_extreme else ceil(THOROUGH * one.runs), part=part)
         for part, one in parts
     )
     return replace(lab, _searches=(*lab._searches, *further), _thorough=True)
