@@ -28,7 +28,7 @@ function view(kit) {
   kit.root.classList.add("dk-check");
   kit.root.dataset.status = result?.status ?? "";
   const parts = [
-    h("div", { className: "dk-row" }, grade, h("span", { className: "dk-soft", text: progress || "It takes ten seconds or so, and you can repeat it." })),
+    h("div", { className: "dk-row" }, grade, h("span", { className: "dk-soft", text: progress || "It usually takes less than half a minute, and you can repeat it." })),
     kit.local.problem && h("p", { className: "dk-problem", role: "alert", text: kit.local.problem }),
     stopped && h("p", { className: "dk-problem", role: "alert", text: "Grading was stopped before it finished." }),
     result && h("p", { className: "dk-tally" }, h("b", { className: "dk-verdict", text: result.title })),
