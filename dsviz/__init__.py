@@ -40,6 +40,7 @@ _HOME = {
     "tour": "dsviz",
     "views": "dsviz",
     "linearizable": "dsviz.check.linearizability",
+    "declare_lab": "dsviz.grading._declared.declaration",
     "check": "dsviz.lesson",
     "open_lab": "dsviz.lesson",
     "source": "dsviz.lesson",

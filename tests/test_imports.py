@@ -74,6 +74,7 @@ EXCEPTIONS: dict[tuple[str, str], str] = {
     ("dsviz.check.exhaustive.steps", "sim"): "knows clients from other nodes",
     ("dsviz.check.exhaustive.stage", "sim"): "stands in for the kernel",
     ("dsviz.check.exhaustive.world", "sim"): "runs the handlers of nodes, one delivery at a time",
+    ("dsviz.grading._declared.declaration", "__init__"): "gives a declaration the package's names",
     # A player is given its scenario. A challenge names it, so that a link can be short.
     ("dsviz.widgets.adversary", "concepts"): "makes the system that a challenge names",
     ("dsviz.widgets.adversary", "targets"): "makes the variant that a challenge names",

@@ -7,7 +7,6 @@ from zipfile import ZipFile
 import pytest
 
 from dsviz.errors import DsvizError
-from dsviz.student_package.wheel import FILENAME
 from dsviz.web import _folder
 from dsviz.web._folder import replace_site
 from dsviz.web._offline import MANIFEST, stamp
@@ -36,7 +35,9 @@ def stamped(folder, *names, version="1.0"):
 
 @pytest.fixture
 def site(tmp_path):
-    return stamped(tmp_path / "site", "course/old.html", f"labs/{FILENAME}")
+    return stamped(
+        tmp_path / "site", "course/old.html", "labs/dsviz-0.13.0+student-py3-none-any.whl"
+    )
 
 
 @pytest.fixture

@@ -146,6 +146,11 @@ EXTENDED = (
     "tests/classroom/test_term.py::test_grades_and_the_secret_are_private_and_git_ignores_them",
     "tests/classroom/test_term.py::test_other_peoples_code_runs_only_in_the_full_sandbox",
     "tests/classroom/test_private_course.py",
+    "tests/classroom/test_own_labs.py",
+    "tests/classroom/test_edited_labs.py",
+    "tests/classroom/test_course_file.py",
+    "tests/classroom/test_late_work.py",
+    "tests/classroom/test_three_weeks.py",
     "tests/engines/test_other_users.py",
     "tests/grading/sandbox/test_full_sandbox.py",
     # The learner's machine stays unharmed, and an incident can be solved.

@@ -13,8 +13,7 @@ from dsviz._cells.statements import Statement, statements
 from dsviz._resume.cells import CodeCell, Kernel, UnclearError
 from dsviz.grading._notebook.check_records import output_metadata
 from dsviz.grading._notebook.lab_versions import Version1Error
-from dsviz.grading.lab import lab_named
-from dsviz.grading.submission import Submission, grade_id, submitted
+from dsviz.grading.submission import Submission, grade_id, outline_of, submitted
 
 _FAILED = {"output_type": "error"}
 
@@ -23,7 +22,7 @@ def cells_in_lab(
     metadata: dict[str, Any], cells: list[CodeCell], target: CodeCell, kernel: Kernel
 ) -> list[CodeCell]:
     """Return the cells to run, ending with the target. Raises UnclearError."""
-    lab = lab_named(metadata["dsviz"]["lab"])
+    lab = outline_of({"metadata": metadata})
 
     def choice_among(data: Iterable[dict[str, Any]]) -> Submission:
         return submitted({"metadata": metadata, "cells": list(data)}, lab)
@@ -55,7 +54,7 @@ def drafts_in_lab(
     metadata: dict[str, Any], cells: list[CodeCell], ids: Container[str]
 ) -> dict[str, CodeCell]:
     """Return a prerequisite that replaces a step's own answer, for each cell that has one."""
-    lab = lab_named(metadata["dsviz"]["lab"])
+    lab = outline_of({"metadata": metadata})
     places = {**lab.classes, **{one.variable: one.cell for one in lab.questions}}
     present = {cell.id for cell in cells}
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import cache
 
 from dsviz.content._installation import notebooks_of
+from dsviz.grading.lab import Lab
 from dsviz.grading.submission import Submission, read_submission
 
 REVIEW_NOTE = "this is an unchanged copy of the reference solution"
@@ -12,21 +14,30 @@ REVIEW_NOTE = "this is an unchanged copy of the reference solution"
 
 def is_reference(submission: Submission) -> bool:
     """Whether every answer is that of the lab's reference solution, character for character."""
-    return _answers(submission) == _ours("solutions", submission.lab.slug)
+    lab = submission.lab
+    return _is_same(submission.cells, lab._custom.solution or _ours("solutions", lab.slug))
 
 
 def is_blank(submission: Submission) -> bool:
     """Whether every answer is still as it was handed out."""
-    return _answers(submission) == _ours("labs", submission.lab.slug)
+    return _is_same(submission.cells, blank_cells(submission.lab))
 
 
-def _answers(submission: Submission) -> list[str]:
+def blank_cells(lab: Lab) -> Mapping[str, str]:
+    """Return the answers of a lab as it is handed out."""
+    return lab._custom.blank or _ours("labs", lab.slug)
+
+
+def _is_same(cells: Mapping[str, str], ours: Mapping[str, str]) -> bool:
     # The given code is left out, because it differs between releases.
-    cells = (source for name, source in submission.cells.items() if name != "given")
-    return ["\n".join(source.strip().splitlines()) for source in cells]
+    own, other = (
+        [source.strip().splitlines() for name, source in one.items() if name != "given"]
+        for one in (cells, ours)
+    )
+    return bool(ours) and own == other
 
 
 @cache
-def _ours(folder: str, slug: str) -> list[str] | None:
+def _ours(folder: str, slug: str) -> Mapping[str, str]:
     path = notebooks_of(folder) / slug / f"{slug}.ipynb"
-    return _answers(read_submission(path)) if path.is_file() else None
+    return read_submission(path).cells if path.is_file() else {}

@@ -6,6 +6,7 @@ kept current, so that importing it late, or twice, undoes nothing that a later r
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from itertools import chain, count
@@ -73,10 +74,9 @@ class Imports:
         self.tables[name] = table
         return name
 
-    def add_zip(self, content: bytes, entries: list[str], lab: str) -> str:
-        """Add a zip of feedback pages, and return its name."""
-        usual = f"moodle-feedback-{lab}"
-        of_lab = (name for name in self.zips if name.startswith(usual))
+    def add_zip(self, content: bytes, entries: list[str], usual: str) -> str:
+        """Add a zip of feedback pages, under its `usual` name if that is free. Return the name."""
+        of_lab = (name for name in self.zips if re.fullmatch(rf"{usual}(-\d+)?\.zip", name))
         replaced = [name for name in of_lab if {*self.zips[name]} <= {*entries}]
         for name in replaced:
             del self.zips[name]

@@ -128,7 +128,7 @@ def sheet_of(task: Task, seed: str) -> Sheet:
     submission = task.submission()
     lab, code = submission.lab, submission.code()
     if lab._guide is None:
-        return {"reason": "the lab has no steps"}
+        return {"reason": "a lab of your own has none"}
     if is_problem(lab.slug):
         return {"reason": "a design problem has none, so ask the student to explain the design"}
     if missing := submission.missing(class_names(lab)):

@@ -106,13 +106,20 @@ class Record:
                 label = f"{part}/{label}" if label in taken else label
         return entry._replace(submitter=replace(entry.submitter, label=label))
 
+    def other_attempts(self, results: Sequence[Graded]) -> list[Graded]:
+        """Return the earlier results that late ones compete with, and so must not replace."""
+        late = {_pair(one) for one in results if "penalty" in one.row}
+        again = {(_pair(one), one.content, name) for one in results for name in (_attempt(one), "")}
+        old = (one for one in self.results if _has_points(one) and _pair(one) in late)
+        return [one for one in old if (_pair(one), one.content, _attempt(one)) not in again]
+
     def add(self, results: Sequence[Graded]) -> None:
         """Replace each student's own results for a lab. Only a grade replaces a grade."""
         pairs = {(one.row["student"], lab) for one in results for lab in (one.row["lab"], "")}
-        graded = {(one.row["student"], one.row["lab"]) for one in results if _has_points(one)}
+        graded = {_pair(one) for one in results if _has_points(one)}
         kept = []
         for old in self.results:
-            if (old.row["student"], old.row["lab"]) in (graded if _has_points(old) else pairs):
+            if _pair(old) in (graded if _has_points(old) else pairs):
                 self._replaced.append(old.row)
             else:
                 kept.append(old)
@@ -160,6 +167,14 @@ class Record:
             "zips": self.imports.zips,
         }
         return json.dumps(saved).encode()
+
+
+def _pair(result: Graded) -> tuple[str, str]:
+    return result.row["student"], result.row["lab"]
+
+
+def _attempt(result: Graded) -> str:
+    return Path(result.submitter.named).name
 
 
 def _has_points(result: Graded) -> bool:

@@ -18,7 +18,7 @@ from dsviz.classroom.columns import (
 from dsviz.classroom.platforms import CANVAS, MOODLE, Submitter
 from dsviz.classroom.roster import WORKSHEET, Roster
 from dsviz.errors import DsvizError
-from dsviz.grading.lab import all_labs
+from dsviz.grading.lab import lab_named
 
 Owners = dict[str, dict[int, list[Submitter]]]  # by lab and row
 
@@ -84,7 +84,7 @@ def maxima_of(
             raise DsvizError(f"{heading!r} is worth {stated:g} points; leave out --max-points")
         # We have made a column of that name, and Canvas is told what it is worth.
         is_ours = heading == lab and roster.platform in ("", CANVAS)
-        maxima[lab] = stated or wanted or all_labs()[lab].points * is_ours
+        maxima[lab] = stated or wanted or lab_named(lab).worth * is_ours
         if not maxima[lab]:
             raise DsvizError(
                 f"{roster.path} does not say how many points {heading!r} is worth; add "

@@ -11,7 +11,7 @@ from dsviz.classroom.platforms import BRIGHTSPACE
 from dsviz.classroom.roster import Roster, squashed
 from dsviz.content._steps import is_problem
 from dsviz.errors import DsvizError, listed
-from dsviz.grading.lab import all_labs
+from dsviz.grading.lab import lab_named, lab_names
 
 # Totals and comments.
 _DERIVED = re.compile(
@@ -26,7 +26,7 @@ def by_lab(name: str, options: Sequence[str], labs: Sequence[str]) -> dict[str, 
     chosen = {}
     for option in options:
         lab, _, heading = option.partition("=")
-        if lab not in all_labs():
+        if lab not in lab_names():
             if len(labs) != 1:
                 raise DsvizError(f"say which lab goes to {option!r}: {name} 'LAB={option}'")
             lab, heading = labs[0], option
@@ -78,9 +78,16 @@ def _named(roster: Roster, lab: str, heading: str, titles: dict[int, str]) -> in
 
 def _fit(title: str, lab: str) -> int:
     number, _, topic = lab.partition("-")
-    number, topic, name = number.removeprefix("0").lower(), squashed(topic), all_labs()[lab].title
+    number, topic, name = number.removeprefix("0").lower(), squashed(topic), lab_named(lab).title
     kind = "(?:lab|problem)" if is_problem(lab) else "(?:lab|capstone)"
     plain, name = squashed(title), squashed(name)
+    if lab_named(lab).is_declared:  # its name need not have a number
+        own = f"({squashed(lab)}|{name})"
+        return (
+            _EXACT
+            if re.fullmatch(f"(lab)?{own}+(lab)?", plain)
+            else _MENTIONS * bool(re.search(own, plain))
+        )
     if re.fullmatch(f"{kind}?(0?{number}{topic}|(0?{number})?({topic})?{name}){kind}?", plain):
         return _EXACT
     if re.fullmatch(f"{kind}0?{number}|{kind}?{topic}{kind}?", plain):

@@ -27,11 +27,22 @@ except Exception as error:
     # nbgrader would otherwise continue without this file, run student code and trust its output.
     raise SystemExit(f"nbgrader cannot use the dsviz grader, so nothing is graded: {{error!r}}")
 
-# For late penalties, write your own rule in late.py (see docs/nbgrader.md).
-# c.AssignLatePenalties.plugin_class = "late.ADayAPoint"
 # On a multi-user server, the folder that labs are released to and collected from:
 # c.Exchange.root = "/srv/nbgrader/exchange"
 '''
+
+TERM = """\
+# The term: see docs/own-course.md. A lab's date looks like {{ lab = "NAME", due = 2027-02-01 }}.
+version = 1
+time_zone = ""  # such as "America/New_York"; you need it once there is a date
+{steps}
+# Without this rule, a late attempt that would raise a grade needs your review.
+# [late]
+# percent_per_day = 10
+
+# [extensions]
+# "ada@example.edu" = {{ "03-failover" = 2027-02-10 }}
+"""
 
 IGNORED = """\
 # Rosters, submissions, grades and exams can have any name, so git sees only what is listed here.
@@ -45,7 +56,7 @@ IGNORED = """\
 """
 
 NEXT = """\
-{course} is ready: {count} labs, a course secret and an nbgrader configuration.
+{course} is ready: {count} labs, a course secret, course.toml and an nbgrader configuration.
 
     cd {course}
 {commands}
@@ -54,7 +65,7 @@ Without nbgrader, the last command alone is enough. For a learning platform, giv
 and the gradebook: python -m dsviz grade submissions.zip --roster roster.csv
 
 Only you can open this folder. Back up course.secret, which you need to repeat a grade or an exam.
-See docs/instructors.md for details."""
+See docs/instructors.md for details, and docs/own-course.md for dates and labs of your own."""
 
 COMMANDS = {
     "nbgrader generate_assignment {lab}": "builds release/{lab} from source/{lab}",
@@ -79,7 +90,7 @@ def _commands(lab: str) -> str:
     return "\n".join(f"    {c:<{width}}  {does}".rstrip() for c, does in lines.items())
 
 
-def make_course(course: Path, source: Path = ROOT / "solutions") -> str:
+def make_course(course: Path, source: Path = ROOT / "solutions", syllabus: str = "12-weeks") -> str:
     """Make a course in an empty or new folder; return what to do next.
 
     Raises DsvizError when the folder holds something already or there are no masters of labs.
@@ -106,5 +117,7 @@ def make_course(course: Path, source: Path = ROOT / "solutions") -> str:
             write_atomically(course / "source" / name, (source / name).read_bytes())
         config = CONFIG.format(name=course.resolve().name)
         (course / "nbgrader_config.py").write_text(config, "utf-8")
+        steps = (Path(__file__).parent / "syllabi" / f"{syllabus}.toml").read_text("utf-8")
+        (course / "course.toml").write_text(TERM.format(steps=steps), "utf-8")
         make_secret(course / "course.secret")
     return NEXT.format(course=course, count=len(labs), commands=_commands(labs[0]))

@@ -20,15 +20,15 @@ from dsviz.classroom._targets import maxima_of, owners_of, target_columns
 from dsviz.classroom.platforms import CANVAS, MOODLE, Submitter
 from dsviz.classroom.roster import Roster
 from dsviz.errors import DsvizError
-from dsviz.grading.lab import all_labs
+from dsviz.grading.lab import lab_named
 
 
 class Grade(NamedTuple):
     """A submitter's best points in a lab, or None. `earlier` are those of the last run."""
 
-    points: int | None
+    points: float | None
     needs_review: bool = False
-    earlier: int | None = None
+    earlier: float | None = None
 
 
 #: By submitter and lab. An unknown lab is "".
@@ -148,8 +148,8 @@ class Gradebook:
             return f"the grade of {roster.name(place)} is locked or overridden in Moodle"
         return ""
 
-    def _scaled(self, lab: str, points: int) -> str:
-        grade = round(points * self._maxima[lab] / all_labs()[lab].points, 2)
+    def _scaled(self, lab: str, points: float) -> str:
+        grade = round(points * self._maxima[lab] / lab_named(lab).worth, 2)
         return f"{grade:g}".replace(".", self._decimal)
 
     def _fill_column(
@@ -157,7 +157,7 @@ class Gradebook:
     ) -> dict[int, str]:
         """Return the new grades of a lab by row, and add what there is to say to `filled`."""
         roster, column, imports = self._roster, self._columns[lab], self._imports
-        heading, most = roster.head[column], all_labs()[lab].points
+        heading, most = roster.head[column], lab_named(lab).worth
         new, excused, kept = {}, [], []
         waiting: dict[str, int] = defaultdict(int)
         changes: dict[tuple[str, str], list[str]] = defaultdict(list)

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from dsviz.grading._feedback.report import Report
-from dsviz.grading.lab import all_labs
+from dsviz.grading.lab import lab_named
 
 _LATER = {"visibility": "after_due_date"}
 
@@ -17,15 +17,14 @@ def results_json(row: Mapping[str, Any], warning: str = "") -> bytes:
 
     Students see `output` after every upload, so it says nothing that the hidden checks decide.
     """
-    checks = all_labs()[row["lab"]].checks if row["status"] == "marked" else ()
-    hidden = {check.name for check in checks if not check.visible}
+    lab = lab_named(row["lab"]) if row["status"] == "marked" else None
+    hidden = {one.name for one in lab.checks if lab.is_declared or not one.visible} if lab else ()
     tests = [_test(one) | (_LATER if one["name"] in hidden else {}) for one in row["checks"]]
     if row["status"] != "marked":
         lines = [f"Not graded: {row['reason']}. The score of 0 is not a grade."]
     else:
         lines = ["The score and the hidden checks are shown after the due date."] * bool(hidden)
-        summary = [f"{row['lab']}: {row['points']} of {row['max']} points.", *row["notes"]]
-        tests.insert(0, {"name": "Summary", "output": "\n".join(summary), **_LATER})
+        tests.insert(0, {"name": "Summary", "output": _summary(row), **_LATER})
     if row.get("needs_review"):
         lines.insert(0, "This score is not final: an instructor has to review it by hand.")
     results = {
@@ -37,6 +36,18 @@ def results_json(row: Mapping[str, Any], warning: str = "") -> bytes:
         "tests": tests,
     }
     return json.dumps(results, indent=1).encode() + b"\n"
+
+
+def as_text(row: Mapping[str, Any]) -> str:
+    """Return all of a result as plain text."""
+    tests = (
+        "{name}: {score} of {max_score}\n{output}".format(**_test(one)) for one in row["checks"]
+    )
+    return "\n\n".join([_summary(row), *tests])
+
+
+def _summary(row: Mapping[str, Any]) -> str:
+    return "\n".join([f"{row['lab']}: {row['points']} of {row['max']} points.", *row["notes"]])
 
 
 def _test(check: Mapping[str, Any]) -> dict[str, Any]:

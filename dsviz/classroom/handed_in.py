@@ -18,7 +18,7 @@ from dsviz.classroom.packed import CannotUnpack
 from dsviz.classroom.students import NoNotebook, notebook_at, plain_name
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.lab_versions import Version1Error
-from dsviz.grading.lab import all_labs
+from dsviz.grading.lab import lab_names
 from dsviz.grading.submission import grade_id, notebook_of, parsed, source_of
 
 MAX_TEXT = 20_000  # characters of a cell that is no answer; who reads more?
@@ -76,6 +76,6 @@ def by_names_of_labs(autograde: Any) -> None:
     """
     course = autograde.coursedir
     slug = course.assignment_id
-    if slug in all_labs() and course.notebook_id in ("*", slug):
+    if slug in lab_names() and course.notebook_id in ("*", slug):
         for folder in glob(autograde._format_source(slug, course.student_id)):
             autograde.assignments[folder] = [str(Path(folder) / f"{slug}.ipynb")]

@@ -16,7 +16,7 @@ from dsviz.classroom.packed import is_zip
 from dsviz.classroom.platforms import CANVAS, MOODLE, Submitter
 from dsviz.classroom.students import class_folder, lab_at, notebook_at, plain_name, submissions
 from dsviz.errors import DsvizError
-from dsviz.grading.lab import all_labs
+from dsviz.grading.lab import lab_names
 from dsviz.grading.submission import parsed
 
 # What Jupyter, browsers and file managers append to the name of a copy.
@@ -130,7 +130,7 @@ def _refuse_false_canvas(entries: Sequence[Entry]) -> None:
 
 
 def _is_named_after_a_lab(name: str) -> bool:
-    labs = "|".join(["Untitled\\d*", *all_labs()])
+    labs = "|".join(["Untitled\\d*", *map(re.escape, lab_names())])
     return re.fullmatch(f"({labs}){_COPY}", name, re.IGNORECASE) is not None
 
 

@@ -28,11 +28,12 @@ from dsviz.classroom.feedback import page
 from dsviz.classroom.packed import CannotUnpack
 from dsviz.classroom.progress import with_progress
 from dsviz.classroom.students import NoNotebook, handed_in, notebook_at, plain_name
-from dsviz.classroom.work import Task, graded, not_graded
+from dsviz.classroom.work import Late, Task, graded, not_graded
 from dsviz.errors import DsvizError
 from dsviz.grading._fingerprint import fingerprint
+from dsviz.grading._lab_data.custom import NEEDS_ITS_COURSE
 from dsviz.grading._notebook.lab_versions import Version1Error
-from dsviz.grading.lab import Mark, Result, all_labs
+from dsviz.grading.lab import Mark, Result, lab_named, lab_names
 from dsviz.grading.sandbox import cpu
 from dsviz.grading.sandbox.isolation import require_full_sandbox
 from dsviz.grading.submission import parsed
@@ -49,6 +50,7 @@ class Settings:
     thorough: bool = False
     sandboxed: bool = False  # no code runs unless the sandbox is complete
     reviewed: Mapping[str, Row] = field(default_factory=dict)
+    late: Mapping[Path, Late] = field(default_factory=dict)
 
 
 def notebooks(folder: Path) -> Iterator[tuple[str, Path]]:
@@ -66,15 +68,17 @@ def task_of(student: str, path: Path, root: Path, settings: Settings) -> tuple[T
     try:
         content = notebook_at(path)
         submission = parsed(content, named)
+        if submission._lacks_its_course:
+            raise DsvizError(NEEDS_ITS_COURSE)
     except Version1Error as error:
         about = {"student": student, "file": file, "lab": error.lab}
         return about | not_graded(str(error)), _key(content, student, str(error))
     except DsvizError as error:
         said = str(error).replace(str(path), file).replace(str(named), file)
-        none = isinstance(error, (NoNotebook, CannotUnpack))
+        none = isinstance(error, (NoNotebook, CannotUnpack)) or said == NEEDS_ITS_COURSE
         lab = "" if none else _lab_by_name(named)
         return _refused(student, file, lab, said), _key(content, student, said)
-    seeds = variant(submission.lab, secret, student).hidden_seeds if secret else None
+    seeds = variant(submission.lab, secret).hidden_seeds if secret else None
     slug, written = submission.lab.slug, submission.written
     task = Task(
         student,
@@ -86,9 +90,13 @@ def task_of(student: str, path: Path, root: Path, settings: Settings) -> tuple[T
         written,
         thorough,
         settings.sandboxed,
+        submission.lab._custom,
+        settings.late.get(path),
     )
     kind = "thorough" if thorough else "with evidence"
-    return task, _key(content, slug, student, fingerprint(), secret or "", kind)
+    return task, _key(
+        content, slug, student, fingerprint(), secret or "", kind, repr((task.custom, task.late))
+    )
 
 
 def _refused(student: str, file: str, lab: str, reason: str) -> Row:
@@ -96,16 +104,16 @@ def _refused(student: str, file: str, lab: str, reason: str) -> Row:
     about = {"student": student, "file": file, "lab": lab}
     if not lab:
         return about | not_graded(reason)
-    of = all_labs()[lab]
+    of = lab_named(lab)
     said = reason.replace(file, "the file") + "."
-    result = Result(lab, (Mark("the notebook can be read", 0, of.points, said),))
+    result = Result(lab, (Mark("the notebook can be read", 0, of.worth, said),))
     html = page(result, of.title, student, file)
     return about | {"status": "marked", "reason": reason, **result.to_dict(), "html": html}
 
 
 def _lab_by_name(path: Path) -> str:
     names = (path.stem, path.parent.name)
-    return next((slug for slug in all_labs() if slug in names), "")
+    return next((slug for slug in lab_names() if slug in names), "")
 
 
 def _key(content: bytes, *words: str) -> str:

@@ -10,19 +10,16 @@ from __future__ import annotations
 
 import dataclasses
 import warnings
-from collections import Counter
 from pathlib import Path
 from typing import Any
 
-import nbformat
 from nbconvert.exporters import NotebookExporter
 from nbconvert.exporters.exporter import ResourcesDict
 from nbconvert.preprocessors import ClearMetadataPreprocessor
 from nbformat.v4 import new_output
 from nbgrader.api import Gradebook
-from nbgrader.converters import GenerateAssignment, NbGraderException
+from nbgrader.converters import GenerateAssignment
 from nbgrader.preprocessors import (
-    AssignLatePenalties,
     CheckCellMetadata,
     ClearSolutions,
     IgnorePattern,
@@ -33,6 +30,16 @@ from nbgrader.preprocessors.base import NbGraderPreprocessor
 from traitlets import Bool, Unicode
 
 from dsviz.classroom._copies import REVIEW_NOTE, is_blank, is_reference
+from dsviz.classroom._edits import graded_cells, points_in
+from dsviz.classroom._nbgrader_course import (
+    PENALTY,
+    Assignment,
+    HandoutExporter,
+    ReleaseAssignment,
+    TermPenalties,
+    course_of,
+    refusing,
+)
 from dsviz.classroom.course import secret_in
 from dsviz.classroom.feedback import framed, page
 from dsviz.classroom.handed_in import by_names_of_labs, rebuilt
@@ -41,15 +48,19 @@ from dsviz.classroom.resubmissions import _NEEDS_REVIEW, ReleaseFeedback, forget
 from dsviz.classroom.students import standing_for, submission_at
 from dsviz.content._installation import require_full_package
 from dsviz.errors import DsvizError
+from dsviz.grading._lab_data.custom import Custom
 from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import Lab, Mark, Result, all_labs, table
+from dsviz.grading.lab import Lab, Mark, Result, rounded, table
 from dsviz.grading.release import STUB, ClearLabSolutions
 from dsviz.grading.sandbox.isolation import require_full_sandbox
 from dsviz.grading.submission import Submission
 from dsviz.grading.variant import variant
 
+_GENERATE = (
+    "nbgrader does not have the current points; run `nbgrader generate_assignment {} --force`"
+)
 _BESIDE_BLANK = f"beside the unsolved lab, {REVIEW_NOTE}"
 
 
@@ -78,9 +89,9 @@ class JudgeExecute(NbGraderPreprocessor):
         """Mark a notebook. Raises `InfrastructureError` when it cannot be judged: try again."""
         self.require_ready()
         about = resources["nbgrader"]
-        if about["assignment"] not in all_labs():
-            raise DsvizError(f"{about['assignment']} is not a lab; name its folder after the lab")
-        asked = _graded_cells(nb, all_labs()[about["assignment"]])
+        assignment = self.parent.assignments[about["assignment"]]
+        assignment.save_dates()
+        asked = _graded_cells(nb, assignment.lab)
         self._name_points_set_by_hand(about)
         try:
             found, is_copy = _counting(_submitted(self.parent.parent.coursedir, about))
@@ -90,7 +101,7 @@ class JudgeExecute(NbGraderPreprocessor):
             return self._filled(nb, {}, [], f"{error}."), resources
         handed_in = list(found.values())
         if self.secret:
-            lab = variant(handed_in[0].lab, secret_in(Path(self.secret)), about["student"])
+            lab = variant(handed_in[0].lab, secret_in(Path(self.secret)))
             handed_in = [dataclasses.replace(submission, lab=lab) for submission in handed_in]
         if self.thorough:
             handed_in = [dataclasses.replace(one, lab=thorough_lab(one.lab)) for one in handed_in]
@@ -103,12 +114,19 @@ class JudgeExecute(NbGraderPreprocessor):
             note = REVIEW_NOTE if is_reference(submission) else _BESIDE_BLANK
             result = dataclasses.replace(result, notes=(note, *result.notes))
             unclear = [result]
+        if late := assignment.late(about["student"]):
+            result = late.applied_to(result)
+            resources[PENALTY] = result._penalty
+            self.log.warning("%s: %s.", about["student"], result.notes[0])
+            unclear += [result] * bool(late.share is None and result.points)
         if unclear:
             self._ask_for_review(about, unclear[0])
             resources[_NEEDS_REVIEW] = True
         notes = ". ".join(result.notes)
         html = page(result, submission.lab.title, about["student"], f"{about['notebook']}.ipynb")
-        return self._filled(nb, asked, list(result.marks), notes, html), resources
+        return self._filled(
+            nb, asked, list(result.marks), notes, html, submission.lab._custom
+        ), resources
 
     def _ask_for_review(self, about: dict[str, str], result: Result) -> None:
         """Warn, and flag the submission. Instructors set flags too, so only they remove one."""
@@ -127,7 +145,13 @@ class JudgeExecute(NbGraderPreprocessor):
                 self.log.warning("%s keeps the points that you set by hand for %s.", student, lab)
 
     def _filled(
-        self, nb: Any, asked: dict[str, str], marks: list[Mark], said: str, html: str = ""
+        self,
+        nb: Any,
+        asked: dict[str, str],
+        marks: list[Mark],
+        said: str,
+        html: str = "",
+        custom: Custom | None = None,
     ) -> Any:
         for cell in nb.cells:
             about = cell.metadata.get("nbgrader", {})
@@ -136,9 +160,10 @@ class JudgeExecute(NbGraderPreprocessor):
             cell.outputs = []
             if not about.get("grade"):
                 continue
-            subject = str(about.get("grade_id", "")).removeprefix("check-")
-            own = [m for m in marks if subject == asked.get(m.name, "all")]
-            cell.outputs = _outputs(own, said, html if subject == "all" else "")
+            own = [m for m in marks if about.get("grade_id") == asked.get(m.name, "check-all")]
+            points = rounded(sum(m.points * custom.weight(m.name) for m in own)) if custom else 0
+            shown = html if about.get("grade_id") == "check-all" else ""
+            cell.outputs = _outputs(own, min(points, about["points"]), said, shown)
         return nb
 
 
@@ -149,17 +174,35 @@ class SubmissionExporter(NotebookExporter):
         super().__init__(*args, **kw)
         self._judge = judge = JudgeExecute(parent=self)
         if getattr(self.parent, "_sanitizing", False):
-            try:
+            with refusing(self.log, "graded"):
                 judge.require_ready()
-            except DsvizError as error:
-                self.log.error("Nothing was graded: %s", error)
-                raise NbGraderException(str(error)) from None
+                self.assignments = self._ready()
             if not judge.thorough:
                 self.log.warning("These grades are a preview, which `nbgrader export` leaves out.")
-            by_names_of_labs(self.parent)
             for notebooks in self.parent.assignments.values():
                 notebook = Path(notebooks[0])
-                forget_if_changed(self.parent.coursedir, notebook, judge, self.parent.force)
+                added = self._added(notebook)
+                forget_if_changed(self.parent.coursedir, notebook, judge, self.parent.force, added)
+
+    def _ready(self) -> dict[str, Assignment]:
+        """Return the labs to grade. Raises if one of them cannot be graded as it was generated."""
+        coursedir = self.parent.coursedir
+        course = course_of(coursedir)
+        by_names_of_labs(self.parent)
+        slugs = sorted({Path(folder).name for folder in self.parent.assignments})
+        assignments = {slug: Assignment(course, slug, coursedir, self.config) for slug in slugs}
+        with Gradebook(coursedir.db_url) as book:
+            generated = {one.name: one.max_score for one in book.assignments}
+        for slug, assignment in assignments.items():
+            if rounded(generated.get(slug, 0)) != assignment.lab.worth:
+                raise DsvizError(_GENERATE.format(slug))
+            course.try_out(slug, thorough=False)
+        for assignment in assignments.values():
+            assignment.save_dates()
+        return assignments
+
+    def _added(self, notebook: Path) -> str:
+        return self.assignments[notebook.parent.name].stamp(notebook.parent.parent.name)
 
     def from_filename(
         self, filename: str, resources: ResourcesDict | None = None, **kw: Any
@@ -170,9 +213,9 @@ class SubmissionExporter(NotebookExporter):
         if not getattr(self.parent, "_sanitizing", False):
             graded, resources = super().from_filename(filename, resources=resources, **kw)
             needs_review = bool(resources.get(_NEEDS_REVIEW))
-            return stamped(graded, course, handed_in, self._judge, needs_review), resources
-        folder = course.format_path(course.source_directory, ".", about["assignment"])
-        master = nbformat.read(Path(folder) / f"{about['notebook']}.ipynb", as_version=4)
+            added = self._added(handed_in)
+            return stamped(graded, course, handed_in, self._judge, needs_review, added), resources
+        master = self.assignments[about["assignment"]].course.master(about["assignment"])
         try:
             shown = next(iter(_counting(handed_in)[0]))
         except DsvizError:
@@ -214,30 +257,19 @@ def _counting(path: Path) -> tuple[dict[Path, Submission], bool]:
 
 
 def _graded_cells(nb: Any, lab: Lab) -> dict[str, str]:
-    """Return the cell that has the points of each group of questions, without its "check-".
+    """Return the cell that has the points of each group of questions.
 
-    Groups may share one. Raises DsvizError unless the cells are worth what the lab puts in them.
+    Raises DsvizError unless the cells are worth what the lab puts in them.
     """
-    cells = (cell.metadata.get("nbgrader", {}) for cell in nb.cells)
-    worth = {one["grade_id"]: one["points"] for one in cells if one.get("grade")}
-    shared = next((one.cell for one in lab.questions if f"check-{one.cell}" in worth), "all")
-    asked = {
-        one.name: one.cell if f"check-{one.cell}" in worth else shared for one in lab.questions
-    }
-    needed = Counter(all=lab.points)
-    for one in lab.questions:
-        needed["all"] -= one.points
-        needed[asked[one.name]] += one.points
-    for cell, points in needed.items():
-        if worth.get(f"check-{cell}") != points:
-            raise DsvizError(
-                f"the cell check-{cell} in source/{lab.slug} must be worth {points} points; "
-                f"correct it, and run `nbgrader generate_assignment {lab.slug} --force`"
-            )
+    worth = points_in(nb)
+    asked, points = graded_cells(worth, lab)
+    for name, cell in asked.items():
+        if rounded(worth.get(cell, -1)) != rounded(points[cell] * lab._custom.weight(name)):
+            raise DsvizError(_GENERATE.format(lab.slug))
     return asked
 
 
-def _outputs(marks: list[Mark], said: str, html: str) -> list[Any]:
+def _outputs(marks: list[Mark], points: float, said: str, html: str) -> list[Any]:
     """Return what nbgrader reads the points from, and people the reasons: the page of feedback,
     which nbgrader shows to graders and hands back to learners, or text."""
     text = "\n\n".join(part for part in (table(marks) if marks else "", said) if part)
@@ -246,7 +278,6 @@ def _outputs(marks: list[Mark], said: str, html: str) -> list[Any]:
         shown = [new_output("display_data", data=data)]
     else:
         shown = [new_output("stream", name="stdout", text=text + "\n")]
-    points = sum(mark.points for mark in marks)
     if points:
         shown.append(new_output("execute_result", data={"text/plain": str(points)}))
     else:
@@ -267,6 +298,8 @@ def configure(c: Any, course: Path, name: str = "dsviz") -> None:
     c.GenerateAssignment.preprocessors = [
         ClearLabSolutions if step is ClearSolutions else step for step in steps
     ]
+    c.GenerateAssignment.exporter_class = HandoutExporter
+    c.ExchangeFactory.release_assignment = ReleaseAssignment
     c.OverwriteCells.add_missing_cells = True
     c.Autograde.exporter_class = SubmissionExporter
     c.Autograde.autograde_preprocessors = [
@@ -275,7 +308,7 @@ def configure(c: Any, course: Path, name: str = "dsviz") -> None:
         ClearMetadataPreprocessor,
         LimitOutput,
         SaveAutoGrades,
-        AssignLatePenalties,
+        TermPenalties,
         CheckCellMetadata,
     ]
     c.ExchangeFactory.release_feedback = ReleaseFeedback

@@ -12,7 +12,10 @@ from nbgrader.api import Gradebook, MissingEntry
 from nbgrader.plugins import ExportPlugin
 
 from dsviz._files import write_atomically
+from dsviz.classroom._folder import CourseError
+from dsviz.classroom._nbgrader_course import Assignment, course_of
 from dsviz.classroom.resubmissions import why_not_final
+from dsviz.errors import DsvizError
 
 # nbgrader's own. Its exporter cannot leave a score out, and does not quote a comma in a name.
 _COLUMNS = (
@@ -50,12 +53,24 @@ class FinalGrades(ExportPlugin):  # type: ignore[misc]
 
     def _pending(self, gradebook: Gradebook) -> Iterator[tuple[str, str, str]]:
         """Go by the folders, because the gradebook lacks a student who has never been graded."""
-        course = self.parent.coursedir
+        coursedir = self.parent.coursedir
+        try:
+            course = course_of(coursedir)
+        except DsvizError as error:
+            self.parent.fail("Nothing was exported: %s", error)
         for lab in gradebook.assignments:
-            for student, folder in _submitted(course, lab.name):
-                for notebook in lab.notebooks if self._is_selected(lab.name, student) else ():
-                    if why := why_not_final(course, folder / f"{notebook.name}.ipynb"):
-                        yield lab.name, student, why
+            folders = dict(_submitted(coursedir, lab.name))
+            everyone = sorted({*folders, *(one.id for one in gradebook.students)})
+            students = [one for one in everyone if self._is_selected(lab.name, one)]
+            try:
+                assignment = Assignment(course, lab.name, coursedir, self.config)
+            except (DsvizError, CourseError) as error:
+                yield from ((lab.name, student, str(error)) for student in students)
+                continue
+            for student in filter(folders.__contains__, students):
+                notebook = folders[student] / f"{lab.name}.ipynb"
+                if why := why_not_final(coursedir, notebook, assignment.stamp(student)):
+                    yield lab.name, student, why
 
     def _write(self, path: Path, text: str) -> None:
         self.log.info("Exporting grades to %s", path)
@@ -88,5 +103,7 @@ def _row(gradebook: Gradebook, lab: Any, student: Any, is_final: bool) -> list[o
         timestamp, score = submission.timestamp, submission.score
         penalty = submission.late_submission_penalty
     who = (student.id, student.last_name, student.first_name, student.email)
-    scores = (score, penalty, max(0.0, score - penalty)) if is_final else (None, None, None)
+    scores = (
+        (score, penalty, max(0.0, round(score - penalty, 2))) if is_final else (None, None, None)
+    )
     return [lab.name, lab.duedate, timestamp, *who, *scores, lab.max_score]

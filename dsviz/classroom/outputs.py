@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
-from dsviz.classroom import _moodle_files
+from dsviz.classroom import _canvas_files, _moodle_files
 from dsviz.classroom._copies import REVIEW_NOTE
 from dsviz.classroom._record import Graded, Record
 from dsviz.classroom.gradebook import Grade, Gradebook, Grades
@@ -39,6 +39,16 @@ def annotated(entries: Sequence[Entry], rows: Sequence[Row]) -> list[Row]:
             row |= {"status": "ignored", "reason": f"ignored {entry.path.name}, which {NO_LAB}"}
         result.append(row)
     return result
+
+
+def review_late_work(rows: Sequence[Row]) -> None:
+    """Ask for a review of each late attempt that no rule judges, and that would raise a grade."""
+    marked = [row for row in rows if row["status"] == "marked"]
+    settled = best_grades(row for row in marked if row.get("penalty", 0) is not None)
+    for row in marked:
+        others = settled.get((row["student"], row["lab"]), Grade(0)).points or 0
+        if row.get("penalty", 0) is None and row["points"] > others and "reviewed" not in row:
+            row["needs_review"] = True
 
 
 def public(row: Row) -> Row:
@@ -115,18 +125,32 @@ def moodle_feedback(
         participants = _moodle_files.participants_in(worksheet, entries, [*lists][-1])
     except DsvizError as error:
         return [_NO_ZIP.format(error, record.folder / "feedback")]
-    grades = best_grades(rows)
-    final = [
-        (entry.submitter, row)
-        for entry, row in zip(entries, rows, strict=True)
-        if row["status"] == "marked"
-        and not grades[row["student"], row["lab"]].needs_review
-        and "reviewed" not in row  # its page has the grader's points, not the instructor's
-    ]
+    final = _final(entries, rows)
     return [
         "For Moodle's 'Upload multiple feedback files in a zip': "
-        f"{record.folder / record.imports.add_zip(content, names, lab)}"
+        f"{record.folder / record.imports.add_zip(content, names, f'moodle-feedback-{lab}')}"
         for lab, names, content in _moodle_files.feedback_zips(final, participants, record.folder)
+    ]
+
+
+def canvas_feedback(entries: Sequence[Entry], rows: Sequence[Row], record: Record) -> list[str]:
+    """Make the zips of feedback for Canvas."""
+    return [
+        "For Canvas's 'Re-Upload Submissions': "
+        f"{record.folder / record.imports.add_zip(content, names, f'canvas-feedback-{lab}')}"
+        for lab, names, content in _canvas_files.feedback_zips(_final(entries, rows), record.folder)
+    ]
+
+
+def _final(entries: Sequence[Entry], rows: Sequence[Row]) -> list[tuple[Submitter, Row]]:
+    """Return the attempts that count. Any `rows` after those of the entries are earlier ones."""
+    grades = best_grades(rows)
+    return [
+        (entry.submitter, row)
+        for entry, row in zip(entries, rows, strict=False)
+        if row["status"] == "marked"
+        and grades[row["student"], row["lab"]] == Grade(row["points"])
+        and "reviewed" not in row  # its page has the grader's points, not the instructor's
     ]
 
 
@@ -198,12 +222,19 @@ def remarks(entries: Sequence[Entry], rows: Sequence[Row], term: Sequence[Graded
     # The best attempt counts, and of two equal ones the one that was on time.
     ranked = sorted(rows, key=lambda row: (row["points"] or 0, not row.get("late")))
     counting = {(row["student"], row["lab"]): row for row in ranked}
-    is_late = {row["student"] for row in counting.values() if row.get("late")}
+    is_late = {
+        r["student"] for r in counting.values() if r.get("late") and r.get("penalty", 0) == 0
+    }
     late = list(dict.fromkeys(one.label for one in submitters if one.label in is_late))
     apart = [one.label for one in submitters if not one.platform and "/" in one.label]
     names = overview_names([(one.submitter, one.row["lab"]) for one in term])
     labels = {one.submitter.label for one in term if one.submitter.platform == MOODLE}
-    lines = []
+    lines = [
+        f"{row['student']}, {row['lab']}: {note}."
+        for row in rows
+        if row.get("penalty") or ("penalty" in row and row.get("needs_review"))
+        for note in row["notes"][row["notes"][0] == REVIEW_NOTE :][:1]
+    ]
     if late:
         lines.append(f"Late, with no penalty applied: {', '.join(late)}.")
     if apart:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from itertools import takewhile
 from pathlib import Path
 
@@ -36,6 +36,7 @@ _CANVAS_GROUP = re.compile(r"([^\W\d]+_\d\d?)(_LATE)?_(\d{3,})_\d{4,}_.+")
 _BLACKBOARD = re.compile(r"((.+_.+)_[^\W\d_]+_\d{4}(?:-\d\d){5})([_.].*)?", re.DOTALL)
 _RECEIPT = re.compile(r"\W*\w+ ?: *(.+) \((.+)\)")  # its first line: Name: Ada Byron (abyron)
 _BRIGHTSPACE = re.compile(r"(\d+)-\d+ - (.+?) ?- (?=[^-]*\d).+", re.DOTALL)
+_BRIGHTSPACE_TIME = re.compile(r" ?- ([^-]*\d{4}),? (\d\d?)(\d\d)( [AP]M|)(?= - |$)")  # 905 PM
 
 
 @dataclass(frozen=True)
@@ -54,7 +55,8 @@ class Submitter:
     """Who handed in a file: one student, or a group.
 
     `label` identifies them in every result, and determines their hidden seeds. `key` is the
-    platform's internal id, which means nothing to other platforms.
+    platform's internal id, which means nothing to other platforms. `named` is the file or folder
+    that the platform has made for this attempt, and `time` its time, as far as the export has one.
     """
 
     label: str
@@ -62,6 +64,8 @@ class Submitter:
     platform: str = ""
     key: str = ""
     late: bool = False
+    named: str = field(default="", compare=False)
+    time: str = field(default="", compare=False)
 
 
 Owned = Iterator[tuple[Submitter, Path]]
@@ -80,7 +84,7 @@ def owners(folder: Path, files: Sequence[Path]) -> Owned:
     known = _recognized(folder, list(entries))
     for name, own in entries.items():
         if name in known:
-            yield from ((known[name], file) for file in own)
+            yield from ((replace(known[name], named=str(folder / name)), file) for file in own)
         elif _holds_export(folder / name, own):
             yield from owners(folder / name, own)
         elif not _is_clutter(name, own, exported=bool(known)):
@@ -156,7 +160,10 @@ def _brightspace(name: str) -> Submitter | None:
     match = _BRIGHTSPACE.fullmatch(name)
     if not match:
         return None
-    return Submitter(f"{match[2]} ({match[1]})", (Person(match[2]),), BRIGHTSPACE, match[1])
+    when = _BRIGHTSPACE_TIME.match(name, match.end(2))
+    time = when.expand(r"\1 \2:\3\4") if when else ""
+    label = f"{match[2]} ({match[1]})"
+    return Submitter(label, (Person(match[2]),), BRIGHTSPACE, match[1], time=time)
 
 
 def _canvas(name: str) -> Submitter | None:
@@ -183,7 +190,13 @@ def _blackboard(folder: Path, names: Sequence[str]) -> dict[str, Submitter]:
         username = stem.partition("_")[2] if stem.count("_") == 1 else stem
         people[stem] = Person("", (username.removeprefix(f"{title}_") if title else username,))
     users = {name: people[match[2]] for name, match in matches.items()}
-    return {name: Submitter(p.ids[0], (p,), BLACKBOARD, p.ids[0]) for name, p in users.items()}
+    times = {
+        name: "{}-{}-{} {}:{}:{}".format(*m[1][-19:].split("-")) for name, m in matches.items()
+    }
+    return {
+        name: Submitter(one.ids[0], (one,), BLACKBOARD, one.ids[0], time=times[name])
+        for name, one in users.items()
+    }
 
 
 def _receipt(path: Path, stem: str) -> Person | None:
@@ -205,11 +218,14 @@ def _gradescope(folder: Path, entries: dict[str, list[Path]]) -> Owned:
         raise DsvizError(f"{path} is damaged; export the submissions from Gradescope again")
     for name, own in entries.items():
         if name != _METADATA and not _is_clutter(name, own, exported=True):
-            people = _gradescope_people(metadata.get(name))
+            about = metadata.get(name)
+            people = _gradescope_people(about)
+            time = str(about.get(":created_at", "")) if isinstance(about, dict) else ""
             label = ", ".join(map(str, people))
             if not people or not all(person.ids for person in people):  # names are not unique
                 label = f"{label} {name}".strip()
             submitter = Submitter(label, people or (Person(),), GRADESCOPE, name)
+            submitter = replace(submitter, named=str(folder / name), time=time)
             yield from ((submitter, file) for file in own)
 
 

@@ -60,9 +60,9 @@ def _seconds_for(tasks: Sequence[Task]) -> float:
 @garbage_seldom()
 def _seconds_for_one(lab: Lab) -> float:
     """Time a few runs of each search on this machine, with our own solution."""
-    if not packed.has_solution(lab.slug):
+    if not (solution := packed.solution_of(lab)):
         return 0.0
-    load = Loader(compiled(packed.read(packed.place(lab.slug))))
+    load = Loader(compiled(solution))
     seconds = 0.0
     for search in (one for one in lab._searches if not one.part):
         explorer, runs = Explorer(search, load, 0), ceil(_SAMPLED * search.runs)

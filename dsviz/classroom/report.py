@@ -17,7 +17,8 @@ from dsviz.classroom.similarity import Group, similar
 from dsviz.content._installation import notebooks_of
 from dsviz.draw.export import PLAYER_STYLES, player_script
 from dsviz.draw.theme import TOKENS
-from dsviz.grading.lab import all_labs, passing
+from dsviz.grading._questions.rules import titles
+from dsviz.grading.lab import lab_named, passing
 from dsviz.grading.submission import source_of
 
 MOST_RULES = 5  # per lab
@@ -48,8 +49,9 @@ def class_pages(rows: Sequence[Row], out: Path) -> dict[str, bytes]:
 
 
 def _section(slug: str, rows: Mapping[str, Row], out: Path) -> dict[str, Any]:
-    lab = all_labs()[slug]
-    points = [min(max(int(final_points(row)), 0), lab.points) for row in rows.values()]
+    lab = lab_named(slug)
+    unweighted = (final_points(row) * lab.points / row["max"] for row in rows.values())
+    points = [min(max(int(one), 0), lab.points) for one in unweighted]
     evidence = {student: _evidence(out, row) for student, row in rows.items()}
     code = {student: one["code"] for student, one in evidence.items()}
     failed = Counter(
@@ -112,6 +114,8 @@ def _rules(slug: str, runs: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]
 
 def rule_texts(slug: str) -> dict[int, str]:
     """Return the Markdown of a lab's numbered rules."""
+    if (lab := lab_named(slug)).is_declared:
+        return titles(lab)
     notebook = json.loads((notebooks_of("labs") / slug / f"{slug}.ipynb").read_text("utf-8"))
     text = "\n\n".join(source_of(c) for c in notebook["cells"] if c["cell_type"] == "markdown")
     section = text.partition("## The rules")[2].partition("\n## ")[0]

@@ -24,17 +24,19 @@ from dsviz.grading._fingerprint import fingerprint
 # In a graded notebook's metadata:
 _STAMP = "dsviz_graded"  # a hash of all that the grade depends on
 _WORK = "dsviz_submitted"  # a hash of the student's notebooks alone
+_ADDED = "dsviz_course"  # a hash of what the course adds: a declaration, weights or a penalty
 _IS_PREVIEW = "dsviz_preview"
 _NEEDS_REVIEW = "dsviz_needs_review"  # also in nbgrader's resources
 
 
-def forget_if_changed(course: Any, notebook: Path, judge: Any, force: bool) -> None:
+def forget_if_changed(course: Any, notebook: Path, judge: Any, force: bool, added: str) -> None:
     """Remove a submission's results unless they are complete and current, so that it is graded."""
     student, lab = notebook.parent.parent.name, notebook.parent.name
     if student in course.student_id_exclude.split(","):
         return
     metadata = _metadata(course, notebook)
     is_current = metadata.get(_STAMP) == _stamp(course, notebook, judge)
+    is_current &= metadata.get(_ADDED, "") == added
     is_enough = not (judge.thorough and metadata.get(_IS_PREVIEW))
     if force or not is_current or not is_enough or _awaits_review(course, notebook, metadata):
         for step in (course.autograded_directory, course.feedback_directory):
@@ -42,12 +44,14 @@ def forget_if_changed(course: Any, notebook: Path, judge: Any, force: bool) -> N
                 shutil.rmtree(folder)
 
 
-def why_not_final(course: Any, notebook: Path) -> str:
+def why_not_final(course: Any, notebook: Path, added: str) -> str:
     """Say why the gradebook's score for a submission does not count yet, or return ""."""
     metadata, work = _metadata(course, notebook), _digest(notebook)
     autograde = f"`nbgrader autograde {notebook.parent.name}`"
     if _STAMP not in metadata or metadata.get(_WORK, work) != work:  # older grades have no _WORK
         return f"this submission has not been graded. Run {autograde}"
+    if metadata.get(_ADDED, "") != added:
+        return f"the lab, its points or its dates have changed since. Run {autograde}"
     if metadata.get(_IS_PREVIEW):
         return f"the grade is a preview. Run {autograde} without JudgeExecute.thorough = False"
     if _awaits_review(course, notebook, metadata):
@@ -77,12 +81,15 @@ def _awaits_review(course: Any, notebook: Path, metadata: dict[str, Any]) -> boo
             return True
 
 
-def stamped(graded: str, course: Any, notebook: Path, judge: Any, needs_review: bool) -> str:
+def stamped(
+    graded: str, course: Any, notebook: Path, judge: Any, needs_review: bool, added: str
+) -> str:
     """Return a graded notebook that records what its grade depends on."""
     data = json.loads(graded)
     data["metadata"] |= {
         _STAMP: _stamp(course, notebook, judge),
         _WORK: _digest(notebook),
+        _ADDED: added,
         _IS_PREVIEW: not judge.thorough,
         _NEEDS_REVIEW: needs_review,
     }

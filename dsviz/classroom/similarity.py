@@ -13,9 +13,10 @@ from itertools import combinations
 from typing import NamedTuple
 
 from dsviz._cells.syntax import NOT_PYTHON, tree
-from dsviz.content._installation import notebooks_of
+from dsviz.classroom._copies import blank_cells
 from dsviz.grading.kit import packed
-from dsviz.grading.submission import read_submission
+from dsviz.grading.lab import lab_named
+from dsviz.grading.submission import code_of
 
 THRESHOLD = 0.8  # of the larger submission's fingerprints
 FEWEST = 150  # fingerprints, or about ten lines: shorter answers are alike by necessity
@@ -35,9 +36,8 @@ class Group(NamedTuple):
 
 def similar(lab: str, code: Mapping[str, list[str]]) -> list[Group]:
     """Group the students by the cells of their answers. Raises ImportError without copydetect."""
-    unsolved = read_submission(notebooks_of("labs") / lab / f"{lab}.ipynb")
-    given = _fingerprints(unsolved.code().values())
-    cells: dict[str, Iterable[str]] = {_REFERENCE: packed.read(packed.place(lab)).values()}
+    given = _fingerprints(code_of(of := lab_named(lab), blank_cells(of)).values())
+    cells: dict[str, Iterable[str]] = {_REFERENCE: packed.solution_of(of).values()}
     cells.update(code.items())
     prints = {who: _fingerprints(own) - given for who, own in cells.items()}
     matches = {}

@@ -14,8 +14,8 @@ from dsviz.classroom.packed import beneath, content_at, files_below, is_zip, siz
 from dsviz.classroom.platforms import Submitter, owners
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.lab_versions import Version1Error
-from dsviz.grading.lab import all_labs
-from dsviz.grading.submission import MAX_BYTES, Submission, parsed, read_submission
+from dsviz.grading.lab import lab_names
+from dsviz.grading.submission import MAX_BYTES, Submission, labs_in, parsed, read_submission
 from dsviz.texts import decoded
 
 MOST_NOTEBOOKS = 300  # of one student; a clone of the course with a working copy has about 200
@@ -167,7 +167,7 @@ def lab_at(path: Path) -> str:
         return error.lab
     except DsvizError:
         named = (plain_name(path).stem, *path.parts)
-        return next((slug for slug in all_labs() if slug in named), "")
+        return next((slug for slug in lab_names() if slug in named), "")
 
 
 def plain_name(path: Path) -> Path:
@@ -175,5 +175,5 @@ def plain_name(path: Path) -> Path:
 
     Platforms put a student's name before it, browsers and people something behind it.
     """
-    slug = next((slug for slug in all_labs() if slug in path.name), None)
+    slug = next(iter(labs_in(path.name, lab_names())), None)
     return path if slug is None else path.with_name(f"{slug}.ipynb")

@@ -7,11 +7,13 @@ import os
 import sys
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from dsviz._prose import counted
 from dsviz.classroom import outputs
+from dsviz.classroom._folder import Course, course_in, is_course_folder
+from dsviz.classroom._lateness import Lateness
 from dsviz.classroom._matching import people_of
 from dsviz.classroom._question_sheets import write_sheets
 from dsviz.classroom._record import Graded, Record
@@ -21,6 +23,7 @@ from dsviz.classroom.layout import Entry, collect
 from dsviz.classroom.many import Row, Settings, executor_of, grade_folder, is_set_by_hand, jobs_of
 from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import class_folder
+from dsviz.classroom.work import Late
 from dsviz.errors import DsvizError
 from dsviz.grading.sandbox.cpu import usable_cores
 from dsviz.grading.sandbox.isolation import lacking
@@ -59,7 +62,14 @@ def grade_class(folders: Sequence[Path], options: Options) -> int:
     """
     _require_sandbox()
     _check(options)
-    secret_file = options.secret or _course_secret(folders)
+    if not options.secret or is_course_folder(Path()):
+        _require_own_folder(folders)
+    with course_in(Path()) as course:
+        return _grade_class(folders, options, course)
+
+
+def _grade_class(folders: Sequence[Path], options: Options, course: Course | None) -> int:
+    secret_file = options.secret or Path(SECRET)
     secret = secret_in(secret_file) if options.secret or secret_file.exists() else None
     roster, groups = (Roster(path) if path else None for path in (options.roster, options.groups))
     record = Record(options.out / PREVIEW if options.quick else options.out)
@@ -72,13 +82,24 @@ def grade_class(folders: Sequence[Path], options: Options) -> int:
     people = people_of(roster, [one.submitter for one in entries], groups) if roster else {}
     persons = [people.get(one.submitter, "") for one in entries]
     entries = [record.labeled(*pair) for pair in zip(entries, persons, strict=True)]
+    late: dict[Path, Late] = {}
+    lines: list[str] = []
+    if course and (term := course.term):
+        exported = [one for root in roots for one in found[root]]
+        others = [one.submitter for one in exported] + [one.submitter for one in record.results]
+        lateness = Lateness(term, entries, exported, others, (roster, groups))
+        late, lines = lateness.late, lateness.remarks
+        entries = [_by_the_term(one) if one.lab in term.due else one for one in entries]
+    # A declaration may have changed since it was handed out.
+    for lab in sorted({one.lab for one in entries} - {""}):
+        if course:
+            course.try_out(lab, thorough=False)
     choices = Choices(options.column, options.max_points, groups, options.overwrite)
     gradebook = roster and Gradebook(
         roster, outputs.submitters_of(entries), choices, record.imports
     )
 
     rows: list[Row] = []
-    lines: list[str] = []
     jobs = options.jobs or usable_cores()
     try:
         with executor_of(options.executor, jobs, sandboxed=not options.no_sandbox) as executor:
@@ -91,7 +112,7 @@ def grade_class(folders: Sequence[Path], options: Options) -> int:
                 secret = secret_in(secret_file)
             lines.append(f"The hidden seeds come from {secret_file.absolute()}.")
             reviewed = {r.row["key"]: r.row for r in record.results if is_set_by_hand(r.row)}
-            settings = Settings(secret, not options.quick, not options.no_sandbox, reviewed)
+            settings = Settings(secret, not options.quick, not options.no_sandbox, reviewed, late)
             work = [(entry.submitter.label, entry.path) for entry in entries]
             rows = grade_folder(
                 work, base, record.folder, executor, settings, jobs_of(executor, jobs)
@@ -103,17 +124,21 @@ def grade_class(folders: Sequence[Path], options: Options) -> int:
         return 130
 
     rows, complete = outputs.annotated(entries, rows), True
-    about_imports = [_preview_note(record.folder)] if options.quick else []
-    if not options.quick:
-        about_imports = outputs.without_roster(entries)
-        if gradebook:
-            about_imports, complete = outputs.fill_gradebook(gradebook, entries, rows, record)
-            about_imports += outputs.moodle_feedback(entries, rows, record, (roster, groups))
     results = [
         Graded(row, entry.submitter, os.path.abspath(entry.root), entry.content, person)
         for row, entry, person in zip(rows, entries, persons, strict=True)
     ]
-    record.add(results)
+    earlier = record.other_attempts(results)
+    attempts = [*rows, *(one.row for one in earlier)]
+    outputs.review_late_work(attempts)
+    about_imports = [_preview_note(record.folder)] if options.quick else []
+    if not options.quick:
+        about_imports = outputs.without_roster(entries)
+        if gradebook:
+            about_imports, complete = outputs.fill_gradebook(gradebook, entries, attempts, record)
+            about_imports += outputs.moodle_feedback(entries, attempts, record, (roster, groups))
+        about_imports += outputs.canvas_feedback(entries, attempts, record)
+    record.add([*earlier, *results])
     files = outputs.tables_of(record.results, record.folder)
     files |= {} if options.quick else outputs.gradescope_results(results)
     lines += record.save(files) + outputs.remarks(entries, rows, record.results)
@@ -124,6 +149,11 @@ def grade_class(folders: Sequence[Path], options: Options) -> int:
         print(summary(rows, record.folder))
     print("\n".join(lines + about_imports), file=sys.stderr if options.json else sys.stdout)
     return int(not complete or bool(_ungraded(rows) or _open_reviews(rows)))
+
+
+def _by_the_term(entry: Entry) -> Entry:
+    """With an extension, an attempt may be in time although Canvas marks it as late."""
+    return entry._replace(submitter=replace(entry.submitter, late=False))
 
 
 def _check(options: Options) -> None:
@@ -137,15 +167,16 @@ def _check(options: Options) -> None:
             )
 
 
-def _course_secret(folders: Sequence[Path]) -> Path:
-    """Return the secret of the current folder, unless a student could have put it there."""
+def _require_own_folder(folders: Sequence[Path]) -> None:
+    """A student could have put a secret or a course into the current folder."""
     for folder in folders:
         if Path.cwd().resolve().is_relative_to(class_folder(folder).resolve()):
             raise DsvizError(
                 f"the current folder is among the submissions, so its {SECRET} could be a "
-                "student's; run the command from your course folder, or name one with --secret"
+                "student's; run the command from your course folder"
+                + ", or name one with --secret"
+                * (not is_course_folder(Path()))
             )
-    return Path(SECRET)
 
 
 def _create_secret(path: Path) -> None:

@@ -81,5 +81,20 @@ def record(commit: str) -> None:
     FILE.write_text("".join(" ".join(file) + "\n" for file in files), encoding="utf-8")
 
 
+def record_solutions(commit: str) -> None:
+    """Add its solutions to those that are no edit in a course folder."""
+    from dsviz.classroom._edits import RELEASED, digest
+
+    lines = RELEASED.read_text(encoding="utf-8").splitlines()
+    known = {slug: set(digests) for slug, *digests in map(str.split, lines)}
+    for name in _git("ls-tree", "-r", "--name-only", commit, "solutions").decode().split():
+        if name.endswith(".ipynb"):
+            notebook = json.loads(_git("show", f"{commit}:{name}"))
+            known.setdefault(Path(name).stem, set()).add(digest(notebook))
+    text = "".join(f"{slug} {' '.join(sorted(known[slug]))}\n" for slug in sorted(known))
+    RELEASED.write_text(text, encoding="utf-8")
+
+
 if __name__ == "__main__":
     record(sys.argv[1])
+    record_solutions(sys.argv[1])

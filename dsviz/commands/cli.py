@@ -15,6 +15,7 @@ from dataclasses import fields
 from pathlib import Path
 
 from dsviz import __version__
+from dsviz.commands._classroom import add_classroom
 from dsviz.commands._exam import add_exam
 from dsviz.commands._hangup import end_with_terminal
 from dsviz.commands._serve_options import add_serve
@@ -31,6 +32,7 @@ examples:
   python -m dsviz judge history.jsonl other.log             check histories for linearizability
   python -m dsviz grade labs/04-quorum/04-quorum.ipynb      grade a lab
   python -m dsviz grade class.zip --roster roster.csv       grade a class into its gradebook
+  python -m dsviz new-lab durable-store                     begin a lab of your own
   python -m dsviz exam 1-11 --title Midterm --forms 30      generate an exam
   python -m dsviz slides 04-quorum                          generate slides for a lesson
   python -m dsviz hunt quorum --seeds 500                   search for a run that fails a check
@@ -313,39 +315,7 @@ def _parser() -> argparse.ArgumentParser:
     )
     grade.set_defaults(run=_grade)
 
-    classroom = commands.add_parser(
-        "classroom",
-        help="set up an nbgrader course that uses the dsviz grader",
-        description=(
-            "Create a folder with the labs, an nbgrader configuration and a secret from which "
-            "the hidden seeds are derived, then print the next steps."
-        ),
-    )
-    classroom.add_argument("folder", type=Path, metavar="DIR", help="a new or empty folder")
-    classroom.set_defaults(run=_classroom)
-
-    package = commands.add_parser(
-        "student-package",
-        help="build a package for students, without solutions or answers",
-        description=(
-            "Write a wheel with the lessons and labs. It has no solutions, and the answers to the "
-            "labs' questions are hashed. All visible checks still work."
-        ),
-    )
-    package.add_argument("folder", type=Path, metavar="DIR", help="where to write the wheel")
-    package.add_argument(
-        "--hints",
-        type=int,
-        choices=range(4),
-        default=2,
-        help="how many hints each step of a lab keeps: a question, the approach, and an outline "
-        "(default: 2)",
-    )
-    package.add_argument(
-        "--solutions", action="store_true", help="let students see the solution of each step"
-    )
-    package.set_defaults(run=_student_package)
-
+    add_classroom(commands)
     add_exam(commands)
 
     slides = commands.add_parser(
@@ -520,6 +490,15 @@ def _grade(args: argparse.Namespace) -> int:
         raise DsvizError("--questions needs a folder or zip with the submissions of a class")
     if args.roster is not None:
         raise DsvizError("--roster needs a folder or zip with the submissions of a class")
+    from dsviz.classroom._folder import course_in
+
+    with course_in(Path(), or_package=True) as course:
+        if course and course.term and course.term.percent_per_day:
+            print("One notebook has no date, so it gets no late penalty.", file=sys.stderr)
+        return _grade_one(args)
+
+
+def _grade_one(args: argparse.Namespace) -> int:
     if args.gradescope is not None:
         from dsviz.commands.grade import grade_for_gradescope
 
@@ -540,25 +519,6 @@ def _grade(args: argparse.Namespace) -> int:
         args.paths[0], args.json, args.html, secret, args.student,
         args.thorough or bool(secret and not args.quick), bool(secret and not args.no_sandbox),
     )  # fmt: skip
-
-
-def _classroom(args: argparse.Namespace) -> int:
-    from dsviz.classroom.course import make_course
-
-    print(make_course(args.folder))
-    return 0
-
-
-def _student_package(args: argparse.Namespace) -> int:
-    from dsviz._files import check_output, record_output
-    from dsviz.student_package import build_student_package
-    from dsviz.student_package.wheel import FILENAME
-
-    check_output(args.folder / FILENAME)
-    said = build_student_package(args.folder, args.hints, args.solutions)
-    record_output(args.folder / FILENAME)
-    print(said)
-    return 0
 
 
 def _slides(args: argparse.Namespace) -> int:

@@ -22,6 +22,7 @@ from dsviz.classroom.students import notebooks_in, submission_at
 from dsviz.classroom.work import Task, graded, not_graded
 from dsviz.commands._working_copy import located
 from dsviz.errors import DsvizError
+from dsviz.grading._lab_data.custom import NEEDS_ITS_COURSE
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import Result, table
@@ -46,7 +47,7 @@ def grade_file(
 
     0 when it could be graded, whatever the points; 2, with one sentence on stderr, when the file
     is not the notebook of a lab or the machine does not let it be judged. `html` is where to write
-    the page of feedback. With a course `secret`, the hidden seeds are those of `student`.
+    the page of feedback. With a course `secret`, the hidden seeds are those of the class.
     """
     if html is not None and not html.parent.is_dir():  # found out before a minute of marking
         raise DsvizError(f"--html {html}: there is no folder {html.parent}")
@@ -55,12 +56,12 @@ def grade_file(
     path = located(Path(path))
     try:
         submission = submission_at(path)
+        if submission._lacks_its_course:
+            raise DsvizError(NEEDS_ITS_COURSE)
         if sandboxed:
             require_full_sandbox()
         if secret is not None:
-            if not (student or submission.lab._searches):
-                raise DsvizError("this lab's seeds depend on the student: add --student ID")
-            lab = variant(submission.lab, secret_in(secret), student)
+            lab = variant(submission.lab, secret_in(secret))
             submission = dataclasses.replace(submission, lab=lab)
         if thorough:
             submission = dataclasses.replace(submission, lab=thorough_lab(submission.lab))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+from collections.abc import Mapping
 from typing import Any
 
 from dsviz.content import FOLDER, concepts, lessons
@@ -11,9 +13,16 @@ from dsviz.content._wording import read
 #: The names under which the chosen path, the last step opened and the guided incident are saved.
 CHOSEN, POSITION, FIRST_INCIDENT = "path/chosen", "path/position", "path/first-incident"
 TIMES = FOLDER / "times.toml"
+#: Only a class's student package has this file. See docs/formats.md.
+CLASS = FOLDER.parent / "class.json"
 
 
-def catalog() -> dict[str, Any]:
+def class_data() -> dict[str, Any]:
+    """Return what a class has added to this package: its `title`, `steps` and changed `labs`."""
+    return json.loads(CLASS.read_bytes()) if CLASS.exists() else {}
+
+
+def catalog(of_class: Mapping[str, Any] | None = None) -> dict[str, Any]:
     """Return the `paths`, the default first, and all `steps` by id."""
     data, minutes = read(FOLDER / "paths.toml"), read(TIMES)
     numbered = {
@@ -30,7 +39,21 @@ def catalog() -> dict[str, Any]:
         steps = [one for step in path["steps"] for one in (numbered if step == "*" else [step])]
         paths.append({**path, "id": id, "steps": steps})
     pages = {id: _page(page) for id, page in data["pages"].items()}
-    return {"paths": paths, "steps": numbered | pages}
+    known, of_class = numbered | pages, class_data() if of_class is None else of_class
+    if of_class.get("steps"):
+        ids = ["start", *(_class_step(known, one) for one in of_class["steps"])]
+        about = "The lessons and labs of your class, in their order."
+        paths.insert(0, {"id": "class", "title": of_class["title"], "about": about, "steps": ids})
+    return {"paths": paths, "steps": known}
+
+
+def _class_step(steps: dict[str, Any], step: dict[str, Any]) -> str:
+    """Return the id of a class's step, after adding it to `steps` if it is a lab."""
+    if "lesson" in step:
+        return str(step["lesson"])[:2]
+    id = next((id for id in steps if steps[id].get("lab") == step["lab"]), f"lab-{step['lab']}")
+    steps[id] = steps.get(id, _page(step)) | step
+    return id
 
 
 def _page(page: dict[str, Any]) -> dict[str, Any]:
@@ -38,4 +61,4 @@ def _page(page: dict[str, Any]) -> dict[str, Any]:
         return dict(page)
     optional = page.get("optional", ())
     done = [progress_key(lab, step) for step in steps_of(lab) if step.id not in optional]
-    return {**page, "address": f"../labs/{lab}/{lab}", "done": done}
+    return {"address": f"../labs/{lab}/{lab}", "done": done, **page}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, contextmanager
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -13,7 +14,7 @@ from dsviz.grading._diagnosis.blame import Blame, with_classes
 from dsviz.grading._feedback.first_step import with_first_step
 from dsviz.grading._feedback.reporter import Reporter
 from dsviz.grading._notebook.python_version import refuse_if_too_new
-from dsviz.grading._search.judging import with_search
+from dsviz.grading._search.judging import with_search, with_shared_search
 from dsviz.grading.kit import packed
 from dsviz.grading.lab import Check, Classes, Lab, Mark, Questions, Result
 from dsviz.grading.run import Runner, Runs, Stopped, bounded, run_check
@@ -57,7 +58,11 @@ def grade(
             for check in checks:
                 marks.append(bench.mark(check))
                 if progress is not None:
-                    progress(len(marks), len(checks))
+                    progress(len(marks), len(checks) + lab.is_declared)
+            if lab.is_declared:
+                marks = with_shared_search(lab, marks, bench.mark_in)
+                if progress is not None:
+                    progress(len(marks) + 1, len(checks) + 1)
         answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
         without_cause = Reporter(submission.code(), lambda failure: None)
         with Bench(submission, runs, without_cause, _start=_start) as bench:
@@ -73,15 +78,22 @@ def grade(
     if unclear or result._is_incomplete:
         reason = _REVIEW if unclear else _INCOMPLETE
         notes, warnings = (reason, *notes), (reason, *warnings)
-    return Result(lab.slug, result.marks, notes, isolation(), warnings, lab._thorough)
+    final = Result(lab.slug, result.marks, notes, isolation(), warnings, lab._thorough, lab._custom)
+    if lab._custom.weights:
+        scaled = (
+            f"Your course has its own points for this lab, so {result.points} of {result.max} "
+            f"count as {final.points} of {final.max}"
+        )
+        final = replace(final, notes=(*notes, scaled))
+    return final
 
 
 def _refuse_if_our_bug(lab: Lab, mark: Mark) -> None:
     """Raise DsvizError if the properties of this run cannot judge the reference solution either."""
     case = mark.counterexample
-    if case is None or not packed.has_solution(lab.slug):
+    if case is None or not (solution := packed.solution_of(lab)):
         return
-    reference = executed(compiled(packed.read(packed.place(lab.slug))))
+    reference = executed(compiled(solution))
     classes = {name: reference[name] for name in lab.classes if name in reference}
     trace, _ = bounded(with_classes(case.scenario, classes), case.seed)
     try:
@@ -144,7 +156,11 @@ class Bench:
 
     def mark(self, check: Check) -> Mark:
         """Return what one check gives. Raises InfrastructureError."""
-        lab, missing = self._submission.lab, self._submission.missing(check.needs)
+        return self.mark_in(self._submission.lab, check)
+
+    def mark_in(self, lab: Lab, check: Check) -> Mark:
+        """Like `mark`, with the searches of another version of the lab."""
+        missing = self._submission.missing(check.needs)
         if missing is not None:
             return check.failed(f"{missing}.")
         try:

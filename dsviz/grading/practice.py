@@ -121,8 +121,6 @@ def _lab(slug: str | None, work: tuple[Any, ...], cells: Sequence[Mapping[str, A
 def _lab_asking_for(classes: Sequence[type]) -> Lab:
     names = {cls.__name__ for cls in classes}
     fitting = [lab for lab in all_labs().values() if names and names <= set(lab.classes)]
-    # The checks of a lab with steps always name it.
-    fitting = [lab for lab in fitting if lab._guide is None] or fitting
     if len(fitting) != 1:
         raise DsvizError(
             f"could not tell which lab to check; name it, as in lab={next(iter(all_labs()))!r}"

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import ast
 import contextlib
+import copy
 import json
 import logging
 import re
@@ -22,10 +23,11 @@ from typing import Any
 from nbgrader.converters import GenerateAssignment
 from nbgrader.converters.base import NbGraderException
 from nbgrader.coursedir import CourseDirectory
-from nbgrader.preprocessors import ClearSolutions, SaveCells
+from nbgrader.preprocessors import ClearSolutions, InstantiateTests, SaveCells
 from traitlets.config import Config
 
 from dsviz import shipped
+from dsviz._cells.statements import statements
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_data import recording
 from dsviz.grading._questions import rules
@@ -66,10 +68,10 @@ def blanked(source: str) -> str | None:
     region = REGION.search(source)
     if region is None:
         return None
-    statements = ast.parse(region[1]).body
-    if len(statements) != 1 or not isinstance(statements[0], ast.Assign):
+    found = [one.node for one in statements(region[1])]
+    if len(found) != 1 or not isinstance(found[0], ast.Assign):
         return None
-    (target,), value = statements[0].targets, statements[0].value
+    target, value = found[0].targets[0], found[0].value
     if not isinstance(value, ast.Dict) or not isinstance(target, ast.Name):
         return None
     keys = [ast.literal_eval(key) for key in value.keys if key is not None]
@@ -94,6 +96,16 @@ def configuration(source: Path, release: Path) -> Config:
         if step is not SaveCells
     ]
     return config
+
+
+def cut(master: Any) -> Any:
+    """Return the students' version of a notebook. Raises what nbgrader's preprocessors raise."""
+    config, notebook, resources = configuration(Path(), Path()), copy.deepcopy(master), {}
+    quiet = _listener([])
+    for step in config.GenerateAssignment.preprocessors:
+        if step is not InstantiateTests:
+            notebook, resources = step(config=config, log=quiet).preprocess(notebook, resources)
+    return notebook
 
 
 def release(source: Path, target: Path) -> list[Path]:

@@ -18,6 +18,7 @@ from dsviz._cells.magics import python_of
 from dsviz._cells.statements import Statement
 from dsviz._cells.syntax import NOT_PYTHON, tree
 from dsviz.errors import DsvizError, listed
+from dsviz.grading._lab_data.custom import NEEDS_ITS_COURSE
 from dsviz.grading._notebook.arithmetic import _named_numbers, worked_out
 from dsviz.grading._notebook.cell import Cell
 from dsviz.grading._notebook.check_records import checked_cells
@@ -27,7 +28,7 @@ from dsviz.grading._notebook.lab_versions import is_version1, names_in, require_
 from dsviz.grading._notebook.other_answers import OtherAnswer, other_answers
 from dsviz.grading._notebook.python_version import Written, version_of
 from dsviz.grading._notebook.released_given import GivenCell
-from dsviz.grading.lab import Lab, Questions, all_labs, lab_named
+from dsviz.grading.lab import COURSE_LABS, Lab, Questions, all_labs, lab_named, lab_names
 
 MAX_BYTES = 50_000_000  # most of a large notebook are its outputs
 NO_LAB = "is not a lab of this course"
@@ -51,6 +52,7 @@ class Submission:
     written: Written = field(default_factory=Written)
     _left_out: tuple[tuple[str, Statement], ...] = field(default=(), compare=False, repr=False)
     _replacements: tuple[OtherAnswer, ...] = field(default=(), compare=False, repr=False)
+    _lacks_its_course: bool = field(default=False, compare=False, repr=False)
 
     def missing(self, classes: Iterable[str]) -> str | None:
         """Say which cell is missing that should define one of `classes`, or None."""
@@ -126,6 +128,7 @@ def submitted(notebook: dict[str, Any], lab: Lab) -> Submission:
         written,
         found._left_out,
         tuple(one for one in others if one.graded),
+        "course" in _about(notebook) and lab.slug not in COURSE_LABS,
     )
 
 
@@ -136,6 +139,13 @@ def is_of_version1(notebook: dict[str, Any], lab: Lab) -> bool:
 
 def _about(notebook: dict[str, Any]) -> dict[str, Any]:
     return _dict(_dict(notebook.get("metadata")).get("dsviz"))
+
+
+def outline_of(notebook: dict[str, Any]) -> Lab:
+    """Return as much of a notebook's lab as it takes to find the answers. Nothing is executed."""
+    about = _about(notebook)
+    classes = _dict(_dict(about.get("course")).get("measured")).get("classes")
+    return Lab(about["lab"], "", classes, (), (), ()) if classes else lab_named(about["lab"])
 
 
 def _names(notebook: dict[str, Any]) -> set[str]:
@@ -342,20 +352,28 @@ def _lab_of(notebook: dict[str, Any], path: Path) -> Lab:
     """Return the lab that a notebook says it is, in its metadata, by its name or in its cells."""
     about = _about(notebook).get("lab")
     if isinstance(about, str):
+        if "course" in _about(notebook) and about not in COURSE_LABS and about not in all_labs():
+            raise DsvizError(NEEDS_ITS_COURSE)
         return lab_named(about)
     code = "\n".join(source_of(c) for c in notebook["cells"] if c.get("cell_type") == "code")
-    named = [f'lab="{slug}"' for slug in all_labs()]  # as its checks say it
-    for text, words in (
-        (path.stem, all_labs()),
-        (path.resolve().parent.name, all_labs()),
-        (code, named),
+    slugs = lab_names()
+    for text, form in (
+        (path.stem, "{}"),
+        (path.resolve().parent.name, "{}"),
+        (code, 'lab="{}"'),  # as its checks say it
+        (code, 'open_lab("{}"'),
     ):
-        found = [lab for lab, word in zip(all_labs().values(), words, strict=True) if word in text]
-        if len(found) == 1:
-            return found[0]
+        if len(found := labs_in(text, slugs, form)) == 1:
+            return lab_named(found[0])
     raise DsvizError(
         f"{path} {NO_LAB}: no lab is named in its metadata, its file name or its cells"
     )
+
+
+def labs_in(text: str, slugs: Iterable[str], form: str = "{}") -> list[str]:
+    """Return the labs that a text names. A course may have both "cache" and "cache-2"."""
+    found = [slug for slug in slugs if form.format(slug) in text]
+    return [slug for slug in found if not any(slug in other != slug for other in found)]
 
 
 def grade_id(cell: dict[str, Any], wanted: Container[str]) -> str | None:

@@ -21,15 +21,13 @@ from dsviz.texts import read_text
 LEAST = 16  # characters of a secret
 
 
-def variant(lab: Lab, secret: str, student: str) -> Lab:
-    """Return the lab with the hidden seeds that this student is graded with.
+def variant(lab: Lab, secret: str) -> Lab:
+    """Return the lab with the hidden seeds that the whole class is graded with.
 
-    A lab with a search has the same seeds for everyone. A search finds a rare bug only at some
-    seeds, and the same code must not pass for one student and fail for another.
+    A search finds a rare bug only at some seeds, and the same code must not pass for one student
+    and fail for another.
     """
-    if lab._searches:
-        student = ""
-    seeds = tuple(seed_of(secret, lab.slug, student, i) for i in range(len(lab.hidden_seeds)))
+    seeds = tuple(seed_of(secret, lab.slug, "", i) for i in range(len(lab.hidden_seeds)))
     return dataclasses.replace(lab, hidden_seeds=seeds)
 
 

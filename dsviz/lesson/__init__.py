@@ -73,7 +73,7 @@ def _cells() -> list[dict[str, Any]] | None:
     return (_notebook.cells() or None) if _notebook else None
 
 
-def open_lab(slug: str) -> Any:
+def open_lab(slug: str, *_declared: Any) -> Any:
     """Return the pictures of a stepwise lab: `demo`, `break_it`, `finish` and `playground`.
 
     For a design problem, it returns the stages instead. Raises DsvizError if there is no such lab.
@@ -82,6 +82,10 @@ def open_lab(slug: str) -> Any:
     from dsviz.lesson._lab._pictures import LabPictures
     from dsviz.lesson._lab._problem import ProblemStages
 
+    if _declared:  # the declaration of an instructor's lab, and what its solution has shown
+        from dsviz.grading._declared.labs import open_declared
+
+        open_declared(slug, *_declared)
     return (ProblemStages if is_problem(str(slug)) else LabPictures)(slug, _cells)
 
 

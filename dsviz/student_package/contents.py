@@ -11,20 +11,24 @@ from zipfile import ZipFile, ZipInfo
 from dsviz import __version__, shipped
 from dsviz.content import _steps
 from dsviz.content._installation import PACKAGE, STUDENT, notebooks_of
+from dsviz.content._paths import CLASS
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_data import locations
 from dsviz.grading.kit import _questions, packed
 from dsviz.grading.lab import Lab, all_labs
 from dsviz.student_package.declarations import sealed_sources
+from dsviz.student_package.edition import Edition
 
-LEFT_OUT = ("notebooks",)  # it has the solutions
+LEFT_OUT = ("notebooks", "classroom/templates/example_lab.txt")  # they have solutions
 # Anything else could be a backup, a patch or an archive with answers in it.
 KNOWN_SUFFIXES = (".py", ".js", ".css", ".html", ".j2", ".json", ".jsonl", ".toml", ".txt")
 # What only a lab's questions.toml and steps.toml may have.
 _SECRET_ENTRY = re.compile(rb"^(\[(numbers|choices)\.|outline *=)", re.MULTILINE)
 
 
-def student_files(hints: int = 2, solutions: bool = False) -> dict[str, bytes]:
+def student_files(
+    hints: int = 2, solutions: bool = False, edition: Edition | None = None
+) -> dict[str, bytes]:
     """Return the content of each file below ``dsviz/`` in the student package, by its path.
 
     Each step of a lab keeps its first `hints`, and its solution only with `solutions`. So does
@@ -59,7 +63,17 @@ def student_files(hints: int = 2, solutions: bool = False) -> dict[str, bytes]:
     files["dsviz/__init__.py"] = files["dsviz/__init__.py"].replace(
         version, version + STUDENT.encode()
     )
-    return files | _notebooks()
+    return files | _notebooks() | (_of_edition(edition) if edition and edition.data else {})
+
+
+def _of_edition(edition: Edition) -> dict[str, bytes]:
+    """Return a class's files. Its labs are on the list too, or JupyterLab would not trust them."""
+    own = {name: shipped.fingerprint(data) for name, data in edition.labs.items()}
+    listed = sorted((shipped.fingerprints() | own).items())
+    return {f"dsviz/notebooks/{name}": data for name, data in edition.labs.items()} | {
+        _name(shipped.LIST.resolve()): "".join(f"{one}  {name}\n" for name, one in listed).encode(),
+        f"dsviz/{CLASS.name}": json.dumps(edition.data, indent=1).encode(),
+    }
 
 
 def _is_harmless(path: Path) -> bool:

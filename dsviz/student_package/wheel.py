@@ -18,9 +18,7 @@ from dsviz import __version__
 from dsviz.content._installation import STUDENT
 from dsviz.errors import DsvizError
 
-VERSION = __version__ + STUDENT
-FILENAME = f"dsviz-{VERSION}-py3-none-any.whl"
-INFO = f"dsviz-{VERSION}.dist-info"
+PATTERN = f"dsviz-*{STUDENT}*-py3-none-any.whl"
 WHEEL = "Wheel-Version: 1.0\nGenerator: dsviz\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
 
 # The shared-data table of pyproject.toml, which an installed package does not have.
@@ -31,29 +29,34 @@ SHARED_DATA = {
 }
 
 
-def wheel_of(package: Mapping[str, bytes]) -> bytes:
-    """Return a wheel with these files. Raises DsvizError if this version is not installed."""
-    files = {**package, **_shared_data(package), **_dist_info()}
-    files[f"{INFO}/RECORD"] = _record(files)
+def wheel_of(package: Mapping[str, bytes]) -> tuple[str, bytes]:
+    """Return the name and the content of a wheel. Raises DsvizError if dsviz is not installed.
+
+    Its version ends in a hash of the files, because pip skips a version that it already has.
+    """
+    version = f"{__version__}{STUDENT}.h{hashlib.sha256(_record(package, '')).hexdigest()[:8]}"
+    files = {**package, **_shared_data(package, version), **_dist_info(version)}
+    record = f"dsviz-{version}.dist-info/RECORD"
+    files[record] = _record(files, record)
     made = io.BytesIO()
     with ZipFile(made, "w") as archive:
         for name, data in files.items():
             entry = ZipInfo(name)
             entry.external_attr = 0o100644 << 16  # a regular file that everyone can read
             archive.writestr(entry, data, ZIP_DEFLATED)
-    return made.getvalue()
+    return f"dsviz-{version}-py3-none-any.whl", made.getvalue()
 
 
-def _shared_data(package: Mapping[str, bytes]) -> dict[str, bytes]:
+def _shared_data(package: Mapping[str, bytes], version: str) -> dict[str, bytes]:
     return {
-        f"dsviz-{VERSION}.data/data/{target}{name.removeprefix(source)}": data
+        f"dsviz-{version}.data/data/{target}{name.removeprefix(source)}": data
         for source, target in SHARED_DATA.items()
         for name, data in package.items()
         if name == source or name.startswith(f"{source}/")
     }
 
 
-def _dist_info() -> dict[str, bytes]:
+def _dist_info(version: str) -> dict[str, bytes]:
     found = (one for one in metadata.distributions(name="dsviz") if one.version == __version__)
     installed = next(found, None)
     texts = {}
@@ -66,16 +69,17 @@ def _dist_info() -> dict[str, bytes]:
             )
         texts[name] = text
     texts["METADATA"] = re.sub(
-        r"(?m)^Version: .*$", f"Version: {VERSION}", texts["METADATA"], count=1
+        r"(?m)^Version: .*$", f"Version: {version}", texts["METADATA"], count=1
     )
-    return {f"{INFO}/{name}": text.encode() for name, text in {**texts, "WHEEL": WHEEL}.items()}
+    info = f"dsviz-{version}.dist-info"
+    return {f"{info}/{name}": text.encode() for name, text in {**texts, "WHEEL": WHEEL}.items()}
 
 
-def _record(files: Mapping[str, bytes]) -> bytes:
+def _record(files: Mapping[str, bytes], own_name: str) -> bytes:
     text = io.StringIO()
     rows = csv.writer(text, lineterminator="\n")
     for name, data in files.items():
         digest = base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()
         rows.writerow([name, f"sha256={digest}", len(data)])
-    rows.writerow([f"{INFO}/RECORD", "", ""])
+    rows.writerow([own_name, "", ""])
     return text.getvalue().encode()

@@ -9,7 +9,9 @@ from pathlib import Path
 # Before dsviz imports them: no notebook is here that could show the real ones.
 sys.path.insert(0, str(Path(__file__).with_name("stand_ins")))
 
+from dsviz.classroom._term import FILE
 from dsviz.errors import DsvizError
+from dsviz.student_package.edition import edition_in
 from dsviz.web.build import _ClassSite, build
 
 
@@ -25,17 +27,27 @@ def main() -> int:
         help="build a site for a class: like the student package, it has no solutions or answers",
     )
     parser.add_argument(
+        "--course", type=Path, metavar="FILE", help="like --class, with the term of a course.toml"
+    )
+    parser.add_argument(
         "--hints", type=int, choices=range(4), help="with --class: hints per step (default: 2)"
     )
     parser.add_argument(
         "--solutions", action="store_true", help="with --class: keep the solution of each step"
     )
     chosen = parser.parse_intermixed_args()
+    chosen.for_class |= chosen.course is not None
     if not chosen.for_class and (chosen.hints is not None or chosen.solutions):
         parser.error("--hints and --solutions need --class; without it, the site has all the help")
-    kept = _ClassSite(2 if chosen.hints is None else chosen.hints, chosen.solutions)
+    term = (chosen.course or Path()).expanduser()
+    term = term / FILE if term.is_dir() else term
+    if chosen.course and not term.is_file():
+        parser.error(f"--course: there is no file {term}")
     try:
-        print(build(chosen.folder, chosen.names, kept if chosen.for_class else None))
+        hints, kept = 2 if chosen.hints is None else chosen.hints, None
+        if chosen.for_class:
+            kept = _ClassSite(hints, chosen.solutions, edition_in(term.parent, term.name))
+        print(build(chosen.folder, chosen.names, kept))
     except DsvizError as error:
         print(error, file=sys.stderr)
         return 2

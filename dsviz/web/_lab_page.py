@@ -30,11 +30,12 @@ _GRADE_FROM_PAGE = (
 class LabPage(Lesson):
     """Only the opening run is part of the page. All other output comes from the learner's code."""
 
-    def __init__(self, notebook: Path) -> None:
-        super().__init__(notebook)
-        self.files[notebook.name] = notebook.read_bytes()
-        self._file = notebook.name
-        self._notebook = json.loads(self.files[notebook.name])
+    def __init__(self, notebook: Path, changed: bytes | None = None) -> None:
+        """A class has its own `changed` content for some labs."""
+        content = changed or notebook.read_bytes()
+        self._file, self._notebook = notebook.name, json.loads(content)
+        super().__init__(notebook, self._notebook["cells"])
+        self.files[notebook.name] = content
 
     def body(self) -> str:
         return super().body().replace("</h1>", f"</h1>{_ABOUT}", 1)

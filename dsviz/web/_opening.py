@@ -18,6 +18,7 @@ from dsviz.grading.submission import (
     grade_id,
     is_of_version1,
     notebook_of,
+    outline_of,
     source_of,
 )
 
@@ -39,9 +40,10 @@ def opened(content: bytes, name: str, page: dict[str, Any]) -> dict[str, Any]:
         raise DsvizError(f"{name} uses notebook format 3; save it again in JupyterLab") from None
     if len(notebook["cells"]) > MAX_CELLS:
         raise DsvizError(f"{name} has more than {MAX_CELLS:,} cells; delete some in JupyterLab")
-    lab = _lab_of(notebook, path)
-    if lab.slug != page["metadata"]["dsviz"]["lab"]:
-        raise DsvizError(f"{name} belongs to lab {lab.slug}; open it on the page of that lab")
+    lab, named = outline_of(page), _about(notebook).get("lab")
+    slug = named if "course" in _about(notebook) else _lab_of(notebook, path).slug
+    if slug != lab.slug:
+        raise DsvizError(f"{name} belongs to lab {slug}; open it on the page of that lab")
     if is_of_version1(notebook, lab):
         raise DsvizError(
             f"{name} is not run because it is version 1 of this lab, whose checks have been "

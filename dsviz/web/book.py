@@ -63,7 +63,9 @@ class _Outline(NamedTuple):
     has_data: bool
 
 
-def write_book(pages: Sequence[Page], folder: Path, cache: Cache) -> None:
+def write_book(
+    pages: Sequence[Page], folder: Path, cache: Cache, of_class: Mapping[str, Any] | None = None
+) -> None:
     """Write the pages, and the theme's files, into `folder`."""
     sidebar = contents(pages)
     entries = [one for group in sidebar.values() for one in group]
@@ -77,7 +79,9 @@ def write_book(pages: Sequence[Page], folder: Path, cache: Cache) -> None:
         for page in pages
     }
     files, _ = cache.get("theme", _themed, outlines, _issues_url())
-    tables = {"progress": progress_table(), "steps": _steps_table(), "paths": catalog()}
+    paths = catalog(of_class)
+    own = {one["lab"]: one["done"] for one in paths["steps"].values() if "lab" in one}
+    tables = {"progress": progress_table(), "steps": own | _steps_table(), "paths": paths}
     shared = {name: _as_json(table) for name, table in tables.items()}
     for page in pages:
         values = shared | {"body": page.body, "lesson": _as_json(page.data)}

@@ -16,9 +16,9 @@ from typing import Any, NamedTuple
 from dsviz import shipped
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
-from dsviz.student_package import build_student_package
+from dsviz.student_package.build import write_wheel
 from dsviz.student_package.contents import student_files
-from dsviz.student_package.wheel import FILENAME
+from dsviz.student_package.edition import Edition
 from dsviz.web._cache import Cache
 from dsviz.web._folder import replace_site, replaceable_files
 from dsviz.web._lab_page import LabPage
@@ -47,10 +47,11 @@ _MAX_WORKERS = 4  # each needs a few hundred MB
 
 
 class _ClassSite(NamedTuple):
-    """The help that a site for a class keeps, as `build_student_package` takes it."""
+    """The help that a site for a class keeps, and its changes, as `student_files` takes them."""
 
     hints: int
     solutions: bool
+    edition: Edition = Edition()
 
 
 class _Converted(NamedTuple):
@@ -75,6 +76,8 @@ def build(folder: Path, names: Sequence[str] = (), _class: _ClassSite | None = N
     for path in sorted(set(shipped.notebooks()) - set(own)):
         print(f"Left out {path.relative_to(ROOT)}: it is not part of the course.", file=sys.stderr)
     paths = {path.relative_to(ROOT).as_posix(): path for path in own}
+    changed = _class.edition.labs if _class else {}
+    paths |= {name: ROOT / name for name in changed}
     notebooks = [paths[one] for one in paths if not names or any(name in one for name in names)]
     if not notebooks:
         raise DsvizError(f"none of the course's notebooks has {' or '.join(names)} in its path")
@@ -114,11 +117,17 @@ def _write_site(
     built = [one for one in concepts() if ROOT / f"course/{one.slug}.ipynb" in notebooks]
     sheets = review_pages(built)  # first, so that a lesson that lacks a part is reported at once
     cache = Cache(_CACHE, PACKAGE, preload=["dsviz.web._worker"])
-    converted = threads.map(lambda path: cache.get(_address(path), _convert, path), notebooks)
+    edition = _class.edition if _class else Edition()
+
+    def convert(path: Path) -> tuple[_Converted, bool]:
+        changed = edition.labs.get(path.relative_to(ROOT).as_posix())
+        return cache.get(_address(path), _convert, path, changed)
+
+    converted = threads.map(convert, notebooks)
     downloads = write_app(folder / "app", student)
     with_grader = downloads | {"grader.zip": (folder / "app/grader.zip").stat().st_size}
     megabytes = round(sum(downloads.values()) / 1e6, 1)
-    package = _write_package(folder / "labs", _class) if any(map(_is_lab, notebooks)) else ""
+    package = _write_package(folder / "labs", student) if any(map(_is_lab, notebooks)) else ""
     front = _page(cache.get(FRONT, _convert_front, megabytes)[0], FRONT, folder, downloads)
     lessons: list[Page] = []
     for path, (lesson, is_reused) in zip(notebooks, converted, strict=True):
@@ -135,23 +144,22 @@ def _write_site(
     pages = [front, *lessons, *sheets, glossary, _accessibility_page()]
     if labs := [page for page in lessons if page.address.startswith("labs/")]:
         pages.append(labs_page(labs, package))
-    write_book(pages, folder, cache)
+    write_book(pages, folder, cache, edition.data)
     index.result()
     (folder / "app/service-worker.js").rename(folder / "service-worker.js")
     stamp(folder)
     return len(pages), megabytes
 
 
-def _write_package(folder: Path, for_class: _ClassSite | None) -> str:
+def _write_package(folder: Path, of_class: dict[str, bytes] | None) -> str:
     """Write the student package, and return its name, or "" if it cannot be built."""
     try:
-        build_student_package(folder, *for_class or ())
+        return write_wheel(folder, of_class or student_files()).name
     except DsvizError as error:  # an author who previews an edited notebook still needs the site
-        if for_class:  # its labs page would send students to the repository, which has solutions
+        if of_class:  # its labs page would send students to the repository, which has solutions
             raise
         print(f"Warning: the site will not offer the course's package: {error}", file=sys.stderr)
         return ""
-    return FILENAME
 
 
 def _address(notebook: Path) -> str:
@@ -162,8 +170,8 @@ def _is_lab(notebook: Path) -> bool:
     return notebook.is_relative_to(ROOT / "labs")
 
 
-def _convert(notebook: Path) -> _Converted:
-    return _run(LabPage(notebook) if _is_lab(notebook) else Lesson(notebook))
+def _convert(notebook: Path, changed: bytes | None = None) -> _Converted:
+    return _run(LabPage(notebook, changed) if _is_lab(notebook) else Lesson(notebook))
 
 
 def _convert_front(megabytes: float) -> _Converted:

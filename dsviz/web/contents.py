@@ -8,6 +8,7 @@ from itertools import groupby
 from urllib.parse import quote
 
 from dsviz.content import Concept, concepts
+from dsviz.content._steps import is_problem
 from dsviz.web.app import ROOT
 from dsviz.web.outline import Page, page_of
 from dsviz.web.pages import prose
@@ -73,7 +74,7 @@ def contents(pages: Sequence[Page]) -> dict[str, list[Entry]]:
         return [Entry(one.title, one.address) for one in pages if one.address.startswith(prefixes)]
 
     listed = starting(_PROBLEMS)
-    problems = tuple(starting("labs/P")) if listed else ()
+    problems = tuple(one for one in starting("labs/") if listed and is_problem(one.address[5:]))
 
     def folded(label: str, index: str, folder: str) -> list[Entry]:
         others = (one for one in starting(folder) if one not in problems)

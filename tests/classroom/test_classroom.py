@@ -345,14 +345,12 @@ def test_a_course_is_made_once_and_its_secret_is_private(tmp_path):
         make_course(tmp_path / "fall")
 
 
-def test_a_class_shares_its_seeds_unless_the_lab_has_no_search():
-    secret, older = "0123456789abcdef", dataclasses.replace(LAB, _searches=())
-    ada, bob = variant(LAB, secret, "ada"), variant(LAB, secret, "bob")
-    assert ada.hidden_seeds == bob.hidden_seeds != LAB.hidden_seeds
-    own = [set(variant(older, secret, name).hidden_seeds) for name in ("ada", "bob")]
-    assert not own[0] & own[1]
-    assert not set(ada.hidden_seeds) & set(variant(LAB, secret + "x", "ada").hidden_seeds)
-    assert len(set(ada.hidden_seeds)) == len(LAB.hidden_seeds)
+def test_a_class_has_its_own_seeds():
+    secret = "0123456789abcdef"
+    seeds = variant(LAB, secret).hidden_seeds
+    assert seeds == variant(LAB, secret).hidden_seeds != LAB.hidden_seeds
+    assert not set(seeds) & set(variant(LAB, secret + "x").hidden_seeds)
+    assert len(set(seeds)) == len(LAB.hidden_seeds)
 
 
 def test_threads_do_not_disturb_each_others_syntax_trees():

@@ -149,6 +149,6 @@ def test_both_routes_give_the_solution_and_the_blank_lab_the_same_points(tmp_pat
     secret = read_secret(tmp_path / "fall" / "course.secret")
     for student, score in scores.items():
         read = read_submission(tmp_path / "fall" / "submitted" / student / slug / f"{slug}.ipynb")
-        seeded = dataclasses.replace(read, lab=variant(read.lab, secret, student))
+        seeded = dataclasses.replace(read, lab=variant(read.lab, secret))
         assert grade(seeded).points == score
     assert scores == {"bob": 10, "cleo": 0}

@@ -226,9 +226,9 @@ def test_every_point_of_a_lab_has_a_graded_cell(slug):
     master = nbformat.read(ROOT / "solutions" / slug / f"{slug}.ipynb", as_version=4)
     lab = all_labs()[slug]
     cells = {cell.id: cell for cell in master.cells}
-    assert all(f"check-{name}" in cells for name in _graded_cells(master, lab).values())
+    assert all(name in cells for name in _graded_cells(master, lab).values())
     cells["check-all"].metadata.nbgrader.points = 80
-    with pytest.raises(DsvizError, match=r"check-all .* must be worth"):
+    with pytest.raises(DsvizError, match="does not have the current points"):
         _graded_cells(master, lab)
 
 

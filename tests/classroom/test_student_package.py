@@ -30,7 +30,7 @@ from dsviz.grading.kit.keys import NumberKey
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import read_submission
 from dsviz.student_package import build_student_package, contents
-from dsviz.student_package.wheel import FILENAME, INFO, SHARED_DATA
+from dsviz.student_package.wheel import PATTERN, SHARED_DATA
 
 LABS = all_labs()
 QUESTIONS = [(slug, one) for slug in LABS for group in LABS[slug].questions for one in group.items]
@@ -40,9 +40,11 @@ SOLUTIONS = {slug: read_submission(ROOT / "solutions" / slug / f"{slug}.ipynb") 
 @pytest.fixture(scope="module")
 def wheel(tmp_path_factory):
     folder = tmp_path_factory.mktemp("built") / "new folder"
-    assert str(folder / FILENAME) in build_student_package(folder)
-    assert os.listdir(folder) == [FILENAME]
-    return folder / FILENAME
+    said = build_student_package(folder)
+    (built,) = folder.iterdir()
+    assert built.match(PATTERN)
+    assert str(built) in said
+    return built
 
 
 def install(wheel, target):
@@ -481,9 +483,12 @@ def test_commands_for_instructors_say_why_they_cannot_work(site, words, reason):
 
 
 def test_the_wheel_has_its_own_version_and_a_correct_record(wheel):
+    version = wheel.name.split("-")[1]
+    info = f"dsviz-{version}.dist-info"
+    assert version.startswith(f"{__version__}+student.")
     with ZipFile(wheel) as archive:
-        assert f"\nVersion: {__version__}+student\n" in archive.read(f"{INFO}/METADATA").decode()
-        rows = list(csv.reader(archive.read(f"{INFO}/RECORD").decode().splitlines()))
+        assert f"\nVersion: {version}\n" in archive.read(f"{info}/METADATA").decode()
+        rows = list(csv.reader(archive.read(f"{info}/RECORD").decode().splitlines()))
         assert [name for name, _, _ in rows] == archive.namelist()
         for name, digest, size in rows[:-1]:
             data = archive.read(name)
@@ -539,7 +544,7 @@ def test_an_installed_full_package_builds_the_same_wheel(student, tmp_path):
     program = "import pathlib, dsviz.student_package as s; s.build_student_package(pathlib.Path())"
     done = python(install(whole, tmp_path / "site"), "-c", program)
     assert done.returncode == 0, done.stderr
-    built = dict(texts_of("", Path(tmp_path, "site/home", FILENAME).read_bytes()))
+    built = dict(texts_of("", next(Path(tmp_path, "site/home").glob(PATTERN)).read_bytes()))
     assert set(built) == set(student)
     assert {(slug, step, origin_of(name)) for slug, step, name in copies(built)} == TAUGHT
     assert answers_in(built) == set()

@@ -114,7 +114,7 @@ def test_the_secret_is_created_once_and_then_used(grade, monkeypatch):
     seeds, real = [], _grade_class.grade_folder
 
     def spy(work, base, out, executor, settings, told):
-        seeds.append(variant(lab_named(SLUG), settings.secret, "").hidden_seeds)
+        seeds.append(variant(lab_named(SLUG), settings.secret).hidden_seeds)
         return real(work, base, out, executor, settings, told)
 
     monkeypatch.setattr(_grade_class, "grade_folder", spy)

@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 from dsviz.commands.cli import main
-from dsviz.student_package.wheel import FILENAME
 
 RUN = str(Path(__file__).parents[1] / "released/found-run-2.json")
 
@@ -23,7 +22,6 @@ def folder(tmp_path, tmp_path_factory, monkeypatch):
     ("words", "name"),
     [
         (["replay", RUN, "--save", "run.html"], "run.html"),
-        (["student-package", "."], FILENAME),
         (["classroom", "."], "nbgrader_config.py"),
     ],
 )
@@ -33,6 +31,17 @@ def test_somebody_elses_file_stops_a_command_before_its_work(words, name, tmp_pa
     out, err = capsys.readouterr()
     assert (out, err.count("\n")) == ("", 1)
     assert [path.read_text() for path in tmp_path.iterdir()] == ["mine"]
+
+
+def test_a_changed_wheel_is_neither_replaced_nor_removed(tmp_path):
+    assert main(["student-package", "."]) == 0
+    (wheel,) = tmp_path.iterdir()
+    wheel.write_text("mine")
+    assert main(["student-package", "."]) == 2
+    assert main(["student-package", ".", "--hints", "0"]) == 0
+    assert wheel.read_text() == "mine"
+    assert main(["student-package", ".", "--hints", "1"]) == 0
+    assert len([*tmp_path.iterdir()]) == 2
 
 
 @pytest.mark.parametrize("name", ["run.html", "run.png"])

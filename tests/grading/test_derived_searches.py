@@ -34,7 +34,7 @@ BUGS = pytest.mark.parametrize(
 
 
 def seeds(lab):
-    return [variant(lab, f"a course secret number {n}", "").hidden_seeds[-1] for n in range(1, 5)]
+    return [variant(lab, f"a course secret number {n}").hidden_seeds[-1] for n in range(1, 5)]
 
 
 def reference(lab):

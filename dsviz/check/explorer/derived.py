@@ -19,10 +19,13 @@ from dsviz.sim.scenario import Scenario
 from dsviz.trace import CLIENT_EVENTS
 
 READS = ("read", "get")
+LONGER = 3  # times the recovery and the longest fault, for which a failure has to persist
 
 
 @dataclass(frozen=True)
-class _Derived(Search):
+class Derived(Search):
+    """A search whose scenario may have other nodes at each seed."""
+
     def scenario(self, classes: Classes, plan: Plan) -> Scenario:
         given = self.cluster(classes, plan.seed, 0)
         fitting = (_fitted(fault, given) for fault in plan.faults)
@@ -31,14 +34,17 @@ class _Derived(Search):
 
 
 def derived_search(
-    scenario_of: Callable[[int], Scenario], allowed: Allowed, timing: Timing, adds_reads: bool
+    scenario_of: Callable[[Classes, int], Scenario],
+    allowed: Allowed,
+    timing: Timing,
+    adds_reads: bool,
 ) -> Search:
     """Return the search for a scenario. Its own faults come first in those of every run."""
     model = FaultModel(allowed.groups(timing.longest), timing.until, timeouts=timing.timeouts)
     schedules = allowed.schedules()
 
     def cluster(classes: Classes, seed: int, over: float) -> Scenario:
-        scenario = scenario_of(seed)
+        scenario = scenario_of(classes, seed)
         faults = list(scenario.faults)
         for number, schedule in enumerate(schedules):
             nodes = tuple(name for name in schedule.nodes or () if name in scenario.nodes)
@@ -49,7 +55,7 @@ def derived_search(
 
     mutation = partial(_following_the_work, timing)
     probes = READS if adds_reads else ()
-    return _Derived("hunt", cluster, model, (), 0, probes, mutation=mutation, storm_share=1 / 3)
+    return Derived("hunt", cluster, model, (), 0, probes, mutation=mutation, storm_share=1 / 3)
 
 
 def _following_the_work(

@@ -9,7 +9,7 @@ from math import ceil
 
 from dsviz.check.exceptions import NAME as NO_ERRORS
 from dsviz.check.explorer.allowed import Allowed, Kinds
-from dsviz.check.explorer.derived import derived_search
+from dsviz.check.explorer.derived import LONGER, derived_search
 from dsviz.check.explorer.explorer import Explorer
 from dsviz.check.explorer.timing import observe
 from dsviz.check.random_search._handlers import Handlers
@@ -24,7 +24,6 @@ _OBSERVED = 5  # runs without faults, which show the timing
 _WORK = 900_000  # events that take about 10 CPU-seconds, counting …
 _SETUP = 150  # … this many for choosing and starting each run
 _FEWEST, _MOST = 300, 5_000  # runs of the default budget
-_LONGER = 3  # times the recovery and the longest fault, for which a failure has to persist
 _MOST_EVENTS = 100_000  # that waiting for a slow timer may take
 
 
@@ -67,7 +66,7 @@ class Guided:
         first = self._job.seen(self._given(self.seeds[0]), self.seeds[0], ())
         yield self.seeds[0], first
         search = derived_search(
-            lambda number: self._given(self._seed(number)),
+            lambda classes, number: self._given(self._seed(number)),
             self._allowed,
             self._timing,
             self._adds_reads,
@@ -103,8 +102,8 @@ class Guided:
     def _run_out(self, scenario: Scenario, seed: int) -> Trace:
         """Run for much longer, and until even the slowest timers have fired a few times."""
         kernel = self._handlers.kernel(scenario, seed)
-        end = scenario.duration + _LONGER * ceil(self._timing.recovery + self._timing.longest)
-        for _ in range(_LONGER):
+        end = scenario.duration + LONGER * ceil(self._timing.recovery + self._timing.longest)
+        for _ in range(LONGER):
             happened = len(kernel.run_on(end))
             due = kernel.last_due()
             if due <= end or happened * due / end > _MOST_EVENTS:
@@ -118,7 +117,7 @@ class Guided:
         end = scenario.duration
         planned = sum(len(getattr(node, "operations", ())) for node in scenario.nodes.values())
         ends = 2 * max(planned, timing.operations)  # a workload may be endless
-        limit = end + (min(ends // 2, _LONGER) + 1) * timing.patience + timing.until
+        limit = end + (min(ends // 2, LONGER) + 1) * timing.patience + timing.until
         while ends and end < limit:
             records = kernel.run_on(end)
             events = [row for row in records if type(row) is tuple and row[2] in CLIENT_EVENTS]

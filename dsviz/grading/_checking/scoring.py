@@ -37,27 +37,18 @@ def step_credit(lab: Lab, earned: int, asked: int, run: Callable[[Check], Mark])
     """
     steps = list(dict.fromkeys(check.step for check in lab.checks if check.step))
     most = passing(lab.points) - 1 - asked
-    if earned >= _worth(lab, len(steps), len(steps), most):
+    if lab._guide is None or earned >= most:
         return 0, ""
     checks = ([check for check in lab.checks if check.step == step] for step in steps)
     finished = [own[0].step for own in checks if all(run(check).holds for check in own)]
-    worth = _worth(lab, len(finished), len(steps), most)
+    worth = -(-most * len(finished) // len(steps))
     if (credit := worth - earned) <= 0:
         return 0, ""
     note = f"Your code earns {counted(worth, 'point')} for the steps whose checks pass"
-    if lab._guide is None:
-        return credit, f"{note} ({len(finished)} of {len(steps)}: {', '.join(map(str, finished))})"
     left = [lab._guide.step(step) for step in steps if step not in finished]
     named = "; ".join(f"step {one.number}, “{one.title}”" for one in left)
     note += f" ({len(finished)} of {len(steps)})"
     return credit, f"{note}. Still to do: {named}" if left else note
-
-
-def _worth(lab: Lab, finished: int, steps: int, most: int) -> int:
-    """Small steps share the credit. A large one is worth a point, or more if there are few."""
-    if lab._guide is not None:
-        return -(-most * finished // steps)
-    return min(most, finished * max(1, most // (steps + 1)))
 
 
 def _adjusted(marks: list[Mark], points: int) -> list[Mark]:

@@ -61,7 +61,7 @@ class Blame:
         self._runs: dict[str, Runs] = defaultdict(Runs)  # by swapped part: checks share many runs
 
     def __call__(self, failure: Failure) -> Cause | None:
-        reference = packed.read(packed.place(failure.lab.slug))
+        reference = packed.solution_of(failure.lab)
         cleared: set[str] = set()
         try:
             for make in (method_swaps, class_swaps):

@@ -30,5 +30,6 @@ def with_subject_named(lab: Lab, trace: Trace, text: str) -> str:
 def _cast_of(lab: Lab) -> _names.Cast:
     """A lab's scenarios have no cast, so that its pictures show the ids that the code uses."""
     path = folder_of(lab.slug) / "cast.toml"
-    cast: _names.Cast = _wording.read(path).get("lab", {}) if path.is_file() else {}
+    is_ours = not lab.is_declared and path.is_file()
+    cast: _names.Cast = _wording.read(path).get("lab", {}) if is_ours else {}
     return cast

@@ -23,10 +23,12 @@ SEED = 1
 
 
 def guide_of(lab: Lab) -> Guide:
-    """Return the guide of a stepwise lab. Raises DsvizError for any other lab."""
-    if lab._guide is None:
-        raise DsvizError(f"lab {lab.slug} has no guided steps; use check() in its notebook")
-    return lab._guide
+    """Return a lab's guide. That of a declared lab has no steps, and nothing to show."""
+    return lab._guide or Guide((), (*lab.classes,), None, Benchmark(_no_benchmark, ""))
+
+
+def _no_benchmark(classes: Classes) -> Scenario:
+    raise DsvizError("this lab has no benchmark; use check() and lab.search()")
 
 
 def place(lab: Lab) -> Path:
@@ -36,7 +38,7 @@ def place(lab: Lab) -> Path:
 
 def labels_of(lab: Lab) -> dict[str, dict[str, str]]:
     """Return what the players should know about a lab's data views."""
-    return labels_in(place(lab).parent)
+    return {} if lab.is_declared else labels_in(place(lab).parent)
 
 
 def costs(lab: Lab, scenario: Scenario, seed: int = SEED) -> dict[str, str]:

@@ -44,6 +44,8 @@ def _first_step(cells: list[dict[str, Any]], rule: str) -> int:
 
 
 def _stored(lab: Lab) -> dict[int, dict[str, Any]]:
+    if lab.is_declared:
+        return {rule.number: {"title": name, "step": 0} for name, rule in lab.rules.items()}
     rules = json.loads(place(lab).read_text(encoding="utf-8"))
     return {int(number): rule for number, rule in rules.items()}
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from math import ceil
 from typing import NamedTuple
@@ -41,7 +41,7 @@ def thorough_lab(lab: Lab) -> Lab:
 
 def last_hidden(lab: Lab) -> Check | None:
     """Return the check whose points depend on the search."""
-    return next((one for one in reversed(lab.checks) if one.points and not one.visible), None)
+    return next((one for one in reversed(lab.checks) if not one.visible), None)
 
 
 def with_search(
@@ -68,6 +68,29 @@ def with_search(
         sentence = f"{mark.sentence[:-1]}, and a search of {searches.runs:,} more."
         mark = replace(mark, sentence=sentence)
     return replace(mark, _incomplete=searches.is_incomplete)
+
+
+def with_shared_search(
+    lab: Lab, marks: Sequence[Mark], search: Callable[[Lab, Check], Mark]
+) -> list[Mark]:
+    """Return the marks of a declared lab after its search, which judges all of them.
+
+    After a violation, it starts again for the other checks, or they would pass untested. A failure
+    that belongs to no one check, such as an exception, costs all of them.
+    """
+    marks, check = list(marks), last_hidden(lab)
+    while check and (left := [mark.name for mark in marks if mark.holds]):
+        waived = tuple(mark.name for mark in marks if not mark.holds)
+        searches = (replace(one, waived=waived) if waived else one for one in lab._searches)
+        found = search(replace(lab, _searches=tuple(searches)), check)
+        hit = [found.verdict.check] if found.verdict and found.verdict.check in left else left
+        for place, mark in enumerate(marks):
+            if mark.name in hit:
+                points = mark.max * found.holds
+                marks[place] = replace(found, name=mark.name, points=points, max=mark.max)
+        if found.holds:
+            break
+    return marks
 
 
 class _Searches:

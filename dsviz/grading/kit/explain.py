@@ -66,7 +66,7 @@ def explain(lab: Lab, case: Case, trace: Trace, verdict: Verdict) -> str:
 def cause_in_another_process(code: Mapping[str, str], failure: Failure) -> Cause | None:
     """Return the cause of a failure of the student's own `code`, which runs without a sandbox."""
     lab, check, hidden, position, case, _, verdict = failure
-    if NESTED in os.environ or not packed.has_solution(lab.slug):
+    if NESTED in os.environ or lab.is_declared or not packed.has_solution(lab.slug):
         return None
     scenario = case.scenario
     nodes: dict[str, Any] = dict(scenario.nodes)

@@ -26,6 +26,13 @@ def given(slug: str) -> str:
     return read(place(slug), "given").get("given", "")
 
 
+def solution_of(lab: Lab) -> Mapping[str, str]:
+    """Return the cells of any lab's reference solution, or none if it is not here."""
+    if lab.is_declared:
+        return lab._custom.solution
+    return read(place(lab.slug)) if has_solution(lab.slug) else {}
+
+
 def has_solution(slug: str) -> bool:
     """Tell whether a lab's reference solution is here. The student package has only `given`."""
     if not place(slug).exists():

@@ -18,6 +18,7 @@ from threading import Event, Semaphore
 from types import CodeType
 
 from dsviz.check.explorer.recipes import LONGEST_RECIPE, SEEDS, Recipe
+from dsviz.grading._declared.declaration import modules_of
 from dsviz.grading._lab_data.locations import folder_of
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import THOROUGH, Proposal
@@ -87,13 +88,15 @@ class Proposer:
 
     def _followed(self, channel: Channel, search: Search) -> Proposal:
         """The process announces each run before it makes it, so one that hangs is known too."""
-        module = module_of(self._lab)
+        module, custom = module_of(self._lab), self._lab._custom
+        declared = (dict(custom.program), dict(custom.measured)) if self._lab.is_declared else ()
         # The process learns this seed, so it is not the one that the judge's sample uses.
-        asked = (search.name, search.part, search.runs, self._lab.hidden_seeds[-1])
+        asked = (search.name, search.part, search.runs, self._lab.hidden_seeds[-1], search.waived)
         deadline = time.monotonic() + LIMIT_S * (THOROUGH if search.part else 1)
         recipe, left = None, 1 + search.runs
         with suppress(Stopped):
-            request = ((modules_for(module), module), asked)
+            modules = modules_for(module, *(modules_of(custom.program) if declared else ()))
+            request = ((modules, module, declared), asked)
             channel.send(wire.batch([("search", 0, 0.0, 0, None, request)]))
             while left and not self._closed.wait(_READ_EVERY_S) and time.monotonic() < deadline:
                 for line in channel.lines(1, most=left):
@@ -110,6 +113,8 @@ def _end(nursery: Nursery, channel: Channel) -> None:
 
 def module_of(lab: Lab) -> str:
     """Return the name of the module that declares a lab's searches."""
+    if lab.is_declared:
+        return "dsviz.grading._declared.search"
     return ".".join((*folder_of(lab.slug).parts[-3:], "lab", "_search"))
 
 
@@ -120,10 +125,10 @@ def _recipe(seeds: object) -> Recipe | None:
 
 
 @cache
-def modules_for(module: str) -> dict[str, bytes]:
+def modules_for(*modules: str) -> dict[str, bytes]:
     """Return the compiled modules that a search imports, by name."""
     found: dict[str, bytes] = {}
-    waiting = [module, Explorer.__module__, Loader.__module__, "dsviz.content._wording"]
+    waiting = [*modules, Explorer.__module__, Loader.__module__, "dsviz.content._wording"]
     while waiting:
         name = waiting.pop()
         if name not in found and (code := _compiled(name)):

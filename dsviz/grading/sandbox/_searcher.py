@@ -41,12 +41,20 @@ class _Importer:
 class Searcher:
     """Makes searches of a submission's cells, one after another."""
 
-    def __init__(self, cells: dict[str, str], modules: dict[str, bytes], module: str) -> None:
+    def __init__(
+        self,
+        cells: dict[str, str],
+        modules: dict[str, bytes],
+        module: str,
+        declared: tuple[Any, ...],
+    ) -> None:
         os.environ["DSVIZ_HANDLER_SECONDS"] = "0"  # the judge ends a handler that hangs
         stub = sys.modules.pop("dsviz")
         sys.meta_path.insert(0, _Importer(modules))
         vars(import_module("dsviz.content._wording"))["blank"] = True
-        self._searches = {one.name: one for one in import_module(module).SEARCHES}
+        home = import_module(module)
+        searches = home.searches(*declared) if declared else home.SEARCHES
+        self._searches = {one.name: one for one in searches}
         source = import_module("dsviz.grading.source")
         self._explorer = import_module("dsviz.grading._search.explorer").Explorer
         self._loader = import_module("dsviz.grading._search.loading").Loader
@@ -56,9 +64,11 @@ class Searcher:
         sys.modules["dsviz"] = stub
         self._codes = source.compiled(cells)
 
-    def recipes(self, name: str, part: int, runs: int, seed: int) -> Iterator[Any]:
+    def recipes(
+        self, name: str, part: int, runs: int, seed: int, waived: tuple[str, ...]
+    ) -> Iterator[Any]:
         """Announce each run before it is made, and one more. Yield None if one does not pass."""
-        search = replace(self._searches[name], part=part)
+        search = replace(self._searches[name], part=part, waived=waived)
         random.seed(seed)
         explorer = self._explorer(search, self._loader(self._codes), seed)
         with self._garbage_seldom():

@@ -75,7 +75,7 @@ def stepwise_lab_of(slug: str | None, work: tuple[Any, ...], cells: Cells | None
         lab = practice._lab(slug, work, cells)
     except DsvizError:  # the plain check explains it
         return None
-    return lab if lab._guide is not None else None
+    return lab if lab._guide or lab.is_declared else None
 
 
 def checked_code(lab: Lab, work: tuple[Any, ...], cells: Cells | None) -> CheckedCode:
@@ -153,14 +153,14 @@ def check_stepwise(lab: Lab, work: tuple[Any, ...], step: str | None, cells: Cel
     costs_only = step is None and marks and all(m.holds or _is_cost(m) for m in marks)
     accepted = passed or bool(outcome.status == "failed" and costs_only)
     key = _progress_key(lab, current, checked)
-    if current and key and (passed or kept(key).get(key)):
+    if (current or lab.is_declared) and key and (passed or kept(key).get(key)):
         keep(key, passed)
     judged = checked.judged() | {"passed": accepted, "of": key}
     result._metadata = (checked.record if accepted else {}) | {_frontend.JUDGED: judged}
     if not passed and os.environ.get("NBGRADER_VALIDATING"):
         raise practice.NotPassedError(repr(result))
     _frontend.display(result)
-    if step is None and not is_problem(lab.slug) and passed and player is not None:
+    if step is None and lab._guide and not is_problem(lab.slug) and passed and player:
         _frontend.display(quiz(lab, code, partial(_play, player)))
     return player
 
@@ -263,7 +263,7 @@ def diagnosis(lab: Lab, code: dict[str, str], failure: Failure) -> Callable[[], 
         return Diagnosis(report.cause, withdrawn)
 
     has_processes = sys.platform != "emscripten"  # a browser has none
-    comparable = packed.has_solution(lab.slug) and not is_problem(lab.slug)
+    comparable = not (lab.is_declared or is_problem(lab.slug)) and packed.has_solution(lab.slug)
     return find if has_processes and comparable else None
 
 

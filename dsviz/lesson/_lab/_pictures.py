@@ -38,13 +38,14 @@ class LabPictures:
     """What `open_lab` returns. While code is unfinished, its methods say so and draw nothing."""
 
     def __init__(self, slug: str, cells: Callable[[], Cells | None]) -> None:
-        self._lab = lab_named(slug)
+        self.name, self._lab = slug, lab_named(slug)
         self._guide = guide_of(self._lab)
         self._cells = cells
         self._cluster: Any = None
 
     def __repr__(self) -> str:
-        return f"Lab {self._lab.slug}, with {len(self._guide.steps)} steps"
+        steps = len(self._guide.steps)
+        return f"Lab {self.name}, with {steps} steps" if steps else f"Lab {self.name}"
 
     def demo(self) -> Player:
         """Return a guided player of the finished system, from a recording."""

@@ -83,6 +83,9 @@ def total_outcome(lab: Lab, marks: Sequence[Mark]) -> Outcome:
         status = "passed" if failed is None else "unfinished" if blank else "failed"
         return Outcome(status, f"{got} of {most} points.", said)
     rows = tuple((mark.title, f"{mark.points}/{mark.max}", _result(mark)) for mark in marks)
+    if failed is None and lab.is_declared:
+        more = "Grading also searches hundreds of runs with faults, as `lab.search` does."
+        return Outcome("passed", "All checks passed in these runs.", (more,), rows)
     if failed is None:
         hidden = sum(check.points for check in lab.checks if not check.visible)
         more = f"Another {hidden} points come from hidden runs, which test the same rules under "

@@ -20,9 +20,11 @@ export class LearningPath {
     return path.steps.map((id) => this.step(id)).filter((step) => !isKnown(step));
   }
 
-  hours(path) {
+  /** A path's title, with its length unless a step's is unknown, as that of a class's lab is. */
+  describe(path) {
+    if (this.stepsOf(path).some(({ minutes }) => minutes === undefined)) return path.title;
     const hours = Math.max(1, Math.round(this.stepsOf(path).reduce((sum, { minutes }) => sum + minutes, 0) / 60));
-    return hours > 1 ? `about ${hours} hours` : "about an hour";
+    return `${path.title}, ${hours > 1 ? `about ${hours} hours` : "about an hour"}`;
   }
 
   indexOf(id) {
@@ -41,15 +43,22 @@ export class LearningPath {
     return ahead.find(({ id, share }) => share < 1 && !(id === "start" && knowsTheBasics)) ?? this.step("end");
   }
 
+  /** A lesson's lab that is not on the path stands for that lesson. */
+  positionOf(id) {
+    return this.indexOf(id) < 0 ? this.indexOf(id.match(/^lab-(\d\d)-/)?.[1]) : this.indexOf(id);
+  }
+
   /** Where Next leads. From a page that is not on the path, it leads back to the path. */
   after(id) {
-    const index = this.indexOf(id);
+    const index = this.positionOf(id);
     return index < 0 ? this.current : this.steps[index + 1] ?? this.step("end");
   }
 
   placeOf(id) {
-    const index = this.indexOf(id);
+    const index = this.positionOf(id);
     const { title } = this.chosen;
-    return index < 0 ? `This page is not on your path, “${title}”.` : `This was step ${index + 1} of ${this.steps.length} on your path, “${title}”.`;
+    const place = index < 0 ? `This page is not on your path, “${title}”.` : `This was step ${index + 1} of ${this.steps.length} on your path, “${title}”.`;
+    const due = this.steps.slice(Math.max(0, index)).find((step) => step.due);
+    return due ? `${place} “${due.title}” is due on ${due.due}.` : place;
   }
 }

@@ -1,0 +1,202 @@
+"""A course folder: the labs in ``source/``, as the grader and the students get them."""
+
+from __future__ import annotations
+
+import re
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import cache, partial
+from pathlib import Path
+
+import nbformat
+
+from dsviz.classroom import _edits
+from dsviz.classroom._edits import Notebook
+from dsviz.classroom._term import FILE, Term
+from dsviz.classroom.course import SECRET, secret_in
+from dsviz.content._installation import notebooks_of, require_full_package
+from dsviz.content._paths import class_data
+from dsviz.content._steps import is_problem
+from dsviz.errors import DsvizError
+from dsviz.grading._declared.declaration import VERSION, with_place
+from dsviz.grading._declared.labs import custom_of, customized
+from dsviz.grading._lab_data.custom import Custom
+from dsviz.grading._search.judging import thorough_lab
+from dsviz.grading.grade import grade
+from dsviz.grading.lab import COURSE_LABS, Lab, all_labs, our_lab, table
+from dsviz.grading.sandbox._threads import practice_nursery
+from dsviz.grading.submission import Submission, content_of, notebook_of, source_of
+from dsviz.grading.variant import variant
+
+KERNEL = {"display_name": "Python 3", "language": "python", "name": "python3"}
+
+
+class CourseError(Exception):
+    """The course folder has a mistake. It is no DsvizError, for which a student might get 0."""
+
+
+class Course:
+    """`own` names the folders in ``source/`` that are not our labs. A lab is read when it is used,
+    so a draft for a later week is in nobody's way. Raises DsvizError for a mistake in the term.
+    """
+
+    def __init__(self, root: Path, source: str = "source", file: str = FILE) -> None:
+        require_full_package("a course folder")
+        self.root, self._source, self._ours = root, root / source, [*all_labs()]
+        folders = sorted(one.name for one in self._source.glob("[!.]*") if one.is_dir())
+        self.own = [name for name in folders if name not in self._ours]
+        self.names = [*self._ours, *self.own]
+        self.term = Term(root / file, self.names) if (root / file).exists() else None
+        self._read = cache(self._checked)
+
+    def lab(self, slug: str) -> Lab:
+        """Return a lab as this course grades it. Raises CourseError, as the other methods do."""
+        return self._read(slug)[0]
+
+    def master(self, slug: str) -> Notebook:
+        """Return a lab's notebook with its solution, complete and without any output."""
+        return nbformat.from_dict(self._read(slug)[1])
+
+    def handout(self, slug: str) -> Notebook | None:
+        """Return a lab for the student package, or None if ours is the same."""
+        master = self.master(slug)
+        if slug in self._ours:
+            ours = _read(notebooks_of("solutions") / slug / f"{slug}.ipynb")
+            if _edits.digest(master) in {_edits.digest(ours), *_edits.released()}:
+                if "course" not in master.metadata.dsviz:
+                    return None
+                # The text is untouched, so students get this release's.
+                ours.metadata.dsviz.course = master.metadata.dsviz.course
+                points = _edits.points_in(master) if self.lab(slug)._custom.weights else {}
+                for about in (cell.metadata.get("nbgrader", {}) for cell in ours.cells):
+                    if about.get("grade_id") in points:
+                        about["points"] = points[about["grade_id"]]
+                master = ours
+        from dsviz.grading.release import cut  # nbgrader is slow to import, and optional
+
+        with self._about(slug):
+            return cut(master)
+
+    def try_out(self, slug: str, thorough: bool = True) -> None:
+        """Make sure that a declared lab's solution gets every point, and the blank lab fails."""
+        if not (lab := self.lab(slug)).is_declared:
+            return
+        print(f"Trying {slug} with the grader.", file=sys.stderr, flush=True)
+        with self._about(slug):
+            if (secret := self.root / SECRET).exists():
+                lab = variant(lab, secret_in(secret))
+            run = partial(grade, _start=practice_nursery)
+            if run(Submission(lab, dict(lab._custom.blank))).passed:
+                raise DsvizError("the students' version passes, so it still contains the solution")
+            result = run(
+                Submission(thorough_lab(lab) if thorough else lab, {**lab._custom.solution})
+            )
+            if result.points < result.max or result.to_dict().get("needs_review"):
+                said = "\n".join([table(result.marks), *result.notes])
+                raise DsvizError(
+                    f"the solution does not pass, so fix it or narrow the faults:\n{said}"
+                )
+
+    @contextmanager
+    def _about(self, slug: str) -> Iterator[None]:
+        try:
+            yield
+        except Exception as error:  # the instructor's code may raise anything
+            raise CourseError(f"{self._source / slug}: {with_place(error)}") from None
+
+    def _checked(self, slug: str) -> tuple[Lab, Notebook]:
+        path, ours = (
+            top / slug / f"{slug}.ipynb" for top in (self._source, notebooks_of("solutions"))
+        )
+        with self._about(slug):
+            self._require_one_notebook(path)
+            if slug not in self._ours:
+                from dsviz.classroom._own_labs import completed  # it imports nbgrader
+
+                master = _read(path)
+                return customized(slug, completed(slug, master)), master
+            original = _read(ours)
+            master = _read(path) if path.exists() else original
+            if _edits.digest(master) not in _edits.released() - {_edits.digest(original)}:
+                _edits.require_gradable(master, original)
+            is_old = "version" not in master.metadata.setdefault("dsviz", original.metadata.dsviz)
+            custom = Custom({} if is_old else _edits.weights_of(master, our_lab(slug)))
+            if custom.weights or (self.term and slug in self.term.due):
+                master.metadata.dsviz.course = {"version": VERSION, "weights": custom.weights}
+            return customized(slug, custom), master
+
+    def _require_one_notebook(self, path: Path) -> None:
+        """nbgrader hands out every file in the folder, and would grade no other notebook."""
+        is_own = path.stem not in self._ours
+        if is_own and (problem := why_no_name(path.stem)):
+            raise DsvizError(problem)
+        others = (one for one in path.parent.glob("*" if is_own else "*.ipynb") if one != path)
+        if other := next((one for one in others if one.name[0] not in "._"), None):
+            raise DsvizError(
+                f"a lab is the one notebook {path.name}, so the grader cannot use {other.name}; "
+                'see "A lab of your own" in docs/own-course.md'
+            )
+
+
+def why_no_name(name: str) -> str:
+    """Say why a lab of one's own cannot have this name, or return ""."""
+    if re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_-]{0,59}", name) and not is_problem(name):
+        return ""
+    return "a lab's name has up to 60 letters, digits, - and _, and does not begin like P1"
+
+
+def _read(path: Path) -> Notebook:
+    """Return a notebook without what running it has left, which may quote the solution."""
+    data = notebook_of(content_of(path.resolve()), path)
+    ids: set[object] = {None}
+    for number, cell in enumerate(data["cells"]):
+        ids.add(id := f"cell-{number}" if cell.get("id") in ids else cell["id"])
+        kept = cell.get("metadata", {}).items()
+        about = {key: one for key, one in kept if not key.startswith(("dsviz_", "execution"))}
+        cell.update(id=id, source=source_of(cell), metadata=about)
+        if cell["cell_type"] == "code":
+            cell.update(outputs=[], execution_count=None)
+    about = {"kernelspec": KERNEL, "language_info": {"name": "python"}}
+    about |= {key: one for key, one in data.get("metadata", {}).items() if key == "dsviz"}
+    about.get("dsviz", {}).pop("course", None)
+    return nbformat.from_dict(data | {"metadata": about, "nbformat_minor": 5})
+
+
+def is_course_folder(folder: Path, file: str = FILE) -> bool:
+    """Whether a folder has a term, or labs. Many other projects have a ``source`` too."""
+    has_labs = (folder / "nbgrader_config.py").exists() and (folder / "source").is_dir()
+    return has_labs or (folder / file).exists()
+
+
+def use(course: Course) -> None:
+    """Make `lab_named` return this course's labs."""
+    COURSE_LABS.clear()
+    COURSE_LABS.update({slug: partial(course.lab, slug) for slug in course.names})
+
+
+@contextmanager
+def course_in(folder: Path, file: str = FILE, or_package: bool = False) -> Iterator[Course | None]:
+    """Use the course in a folder, if it has one, and turn its mistakes into DsvizErrors.
+
+    Otherwise, `or_package` uses the labs that a class's student package has come with.
+    """
+    before = dict(COURSE_LABS)
+    COURSE_LABS.clear()
+    try:
+        course = Course(folder, file=file) if is_course_folder(folder, file) else None
+        if course:
+            use(course)
+        elif or_package:
+            COURSE_LABS.update({slug: _packaged(slug) for slug in class_data().get("labs", ())})
+        yield course
+    except CourseError as error:
+        raise DsvizError(str(error)) from None
+    finally:
+        COURSE_LABS.clear()
+        COURSE_LABS.update(before)
+
+
+def _packaged(slug: str) -> Callable[[], Lab]:
+    path = notebooks_of("labs") / slug / f"{slug}.ipynb"
+    return cache(lambda: customized(slug, custom_of(notebook_of(path.read_bytes(), path))))

@@ -1,0 +1,164 @@
+"""Decides which attempts are late, and what that costs. See docs/own-course.md."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from datetime import datetime, timedelta
+from math import ceil, inf
+from pathlib import Path
+
+from dateutil import parser
+
+from dsviz._prose import counted
+from dsviz.classroom._matching import match
+from dsviz.classroom._moodle_upload import time_columns
+from dsviz.classroom._term import ByStudent, Term
+from dsviz.classroom.layout import Entry
+from dsviz.classroom.packed import content_at
+from dsviz.classroom.platforms import ANONYMOUS, CANVAS, MOODLE, Submitter, submitter_named
+from dsviz.classroom.roster import NoMatchError, Roster, squashed
+from dsviz.classroom.work import Late
+from dsviz.errors import DsvizError, _abridged
+
+# A day and a month that are both numbers could be in either order.
+_UNAMBIGUOUS = re.compile(r"(\d{4}-\d\d-\d\d|.*[A-Za-z]{3}.*\d{4}).*\d:\d\d")
+_NO_TIMES = (
+    "{term} has a late rule, but nothing says when {lab} was handed in by {who}. Add those times "
+    "under [submitted], or set percent_per_day = 0 and let your platform deduct the points"
+)
+
+
+class Lateness:
+    """`late` has each late attempt by its path, and `remarks` what the instructor should know.
+
+    `others` are students who are known from elsewhere. Raises DsvizError if the late rule cannot
+    be applied, or if the term names a student who does not exist.
+    """
+
+    def __init__(
+        self,
+        term: Term,
+        entries: Sequence[Entry],
+        exported: Iterable[Entry] = (),
+        others: Iterable[Submitter] = (),
+        rosters: tuple[Roster | None, Roster | None] = (None, None),
+    ) -> None:
+        self._term, self._roster = term, rosters[0]
+        self._submitters = list(dict.fromkeys(one.submitter for one in entries))
+        self._known = {name for one in (*self._submitters, *others) for name in _names(one)}
+        self._rows = match(rosters[0], self._submitters, rosters[1]).rows if rosters[0] else {}
+        self._unknown: list[tuple[str, DsvizError]] = []
+        self._extensions = self._by_label(term.extensions, "extensions")
+        self._submitted = self._by_label(term.submitted, "submitted")
+        self._assignments = _assignments(term, exported)
+        self._untimed: dict[str, list[str]] = defaultdict(list)
+        dated = (one for one in entries if one.lab in term.due)
+        self.late = {one.path: late for one in dated if (late := self._late(one))}
+        self.remarks = []
+        for lab, error in self._unknown:
+            if any(one.lab == lab and one.path in self.late for one in entries):  # it may be theirs
+                raise error
+            self.remarks += [f"{error}."] * any(one.lab == lab for one in entries)
+        for lab, labels in self._untimed.items():
+            who = _abridged(list(dict.fromkeys(labels)))
+            if term.percent_per_day or term.max_days is not None:
+                raise DsvizError(_NO_TIMES.format(term=term.path, lab=lab, who=who))
+            self.remarks.append(f"Nothing says when {lab} was handed in by {who}.")
+
+    def deadline(self, label: str, lab: str) -> datetime:
+        """Return when a lab is due for a submitter. A group has its members' longest extension."""
+        return self._extensions.get((label, lab), self._term.due[lab])
+
+    def _late(self, entry: Entry) -> Late | None:
+        term, submitter = self._term, entry.submitter
+        due = self.deadline(submitter.label, entry.lab)
+        share = None if term.percent_per_day is None else 0.0
+        if time := self._submitted.get((submitter.label, entry.lab)) or self._time(entry):
+            # The whole minute counts, so 23:59:30 is in time for 23:59.
+            days = ceil((time.timestamp() // 60 - due.timestamp() // 60) / (24 * 60))
+            note = f"Handed in on {term.in_words(time)}, {counted(days, 'day')} late"
+            if term.percent_per_day is not None:
+                is_over = term.max_days is not None and days > term.max_days
+                share = 1.0 if is_over else min(1.0, days * term.percent_per_day / 100)
+            return Late(note, share) if days > 0 else None
+        other = self._assignments.get(Path(submitter.named).parent, entry.lab)
+        if other != entry.lab and due < term.due.get(other, due + timedelta(1)):
+            return Late(f"Handed in for the later assignment {other}", None)
+        if submitter.late or submitter.platform not in (CANVAS, ANONYMOUS):
+            self._untimed[entry.lab].append(submitter.label)
+        return Late("Canvas marks this attempt as late", share) if submitter.late else None
+
+    def _time(self, entry: Entry) -> datetime | None:
+        text, roster = entry.submitter.time, self._roster
+        if entry.submitter.platform == MOODLE and roster and roster._worksheet:
+            column, rows = time_columns(roster)[:1], self._rows.get(entry.submitter, [])
+            text = roster.rows[rows[0]][column[0]] if column and rows else ""
+        elif not entry.submitter.platform:
+            text = _collected(entry)
+        with suppress(ValueError, OverflowError):
+            if _UNAMBIGUOUS.match(text):
+                time = parser.parse(text)
+                return time if time.tzinfo else time.replace(tzinfo=self._term.zone)
+        return None
+
+    def _by_label(self, times: ByStudent, table: str) -> dict[tuple[str, str], datetime]:
+        found: dict[tuple[str, str], datetime] = {}
+        for student, own in times.items():
+            labels = self._labels_of(student, table)
+            for lab, time in own.items():
+                found |= {(one, lab): max(time, found.get((one, lab), time)) for one in labels}
+        return found
+
+    def _labels_of(self, student: str, table: str) -> set[str]:
+        named, problem = submitter_named(student), "is in no submission; pass a --roster"
+        if self._roster:
+            try:
+                row = self._roster.find(named, named.people[0])
+                return {one.label for one, rows in self._rows.items() if row in rows}
+            except NoMatchError as error:
+                problem = f"is unclear ({error})"
+        labels = {one.label for one in self._submitters if squashed(student) in _names(one)}
+        mistake = self._term.mistake(f"the student {student!r} {problem}", table, student)
+        if len({one.people for one in self._submitters if one.label in labels}) > 1:
+            raise self._term.mistake(
+                f"{student!r} could be {' or '.join(sorted(labels))}", table, student
+            )
+        if squashed(student) not in self._known:
+            if self._roster:
+                raise mistake
+            self._unknown += [(lab, mistake) for lab in getattr(self._term, table)[student]]
+        return labels
+
+
+def _names(submitter: Submitter) -> set[str]:
+    ids = [id for one in submitter.people for id in one.ids]
+    names = (submitter.label, submitter.key, *(one.name for one in submitter.people))
+    return {*map(squashed, (*names, *ids, *(id.partition("@")[0] for id in ids)))} - {""}
+
+
+def _assignments(term: Term, entries: Iterable[Entry]) -> dict[Path, str]:
+    """Return which lab each platform's export is for: the most common one, and then the latest."""
+    students: dict[Path, dict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
+    for submitter, _, lab, *_ in entries:
+        if submitter.named and lab:
+            students[Path(submitter.named).parent][lab].add(submitter.label)
+    due = {lab: time.timestamp() for lab, time in term.due.items()}
+    return {
+        export: max(labs, key=lambda lab: (len(labs[lab]), due.get(lab, -inf)))
+        for export, labs in students.items()
+    }
+
+
+def _collected(entry: Entry) -> str:
+    """Return nbgrader's time for ``submitted/STUDENT/LAB``. Any other such file is a student's."""
+    for folder in entry.path.parents:
+        if folder.parent.parent.name == "submitted" and folder.parent.parent in (
+            entry.root,
+            entry.root / "submitted",
+        ):
+            with suppress(DsvizError):
+                return content_at(folder / "timestamp.txt")[:100].decode(errors="replace").strip()
+    return ""

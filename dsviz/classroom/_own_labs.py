@@ -1,0 +1,183 @@
+"""Turns the one notebook of an instructor's own lab into a complete one, with its checks."""
+
+from __future__ import annotations
+
+import ast
+import json
+import re
+from collections.abc import Mapping
+from pprint import pformat
+from typing import Any
+
+import nbformat
+from nbformat.v4 import new_code_cell, new_markdown_cell
+
+from dsviz._cells.magics import python_of
+from dsviz._cells.statements import Statement, needed, statements
+from dsviz._prose import counted
+from dsviz.classroom._edits import Notebook, points_in
+from dsviz.errors import DsvizError, listed
+from dsviz.grading._declared.declaration import VARIABLE, VERSION, declared_by
+from dsviz.grading._declared.labs import SET_UP, is_answer, program_of
+from dsviz.grading._declared.measuring import measured
+from dsviz.grading._declared.search import PROGRESS, Rules
+from dsviz.grading._in_kernel.dry_run import missing_library
+from dsviz.grading._lab_data.custom import Custom
+from dsviz.grading.lab import Lab, passing
+from dsviz.grading.release import cut
+from dsviz.grading.source import compiled, executed, first_error
+from dsviz.grading.submission import submitted
+
+_HIDDEN = {"jupyter": {"source_hidden": True}, "tags": ["hide-input"]}
+_GRADING = """\
+## How this lab is graded
+
+{rules}
+
+Code that breaks rule {progress} or {errors} gets no points. Breaking any other rule costs its \
+points, and you then get at most {most} of {total}.
+
+{faults} After the last fault, your nodes have at least {recovery:,} ms to recover.
+
+Run the next two cells. The check tries a few runs, and plays one that fails."""
+_SEARCH = """\
+Passing does not prove that your code is correct. The next cell searches hundreds of runs with \
+faults. Grading does the same, with other seeds."""
+_SUBMIT = """\
+## Submit
+
+Run the next cell, and press **Save and grade** to see your grade. You need {passing} of {total} \
+points to pass."""
+
+
+def completed(slug: str, notebook: Notebook) -> Custom:
+    """Add the cells that check and submit the lab, and return what the grader needs.
+
+    This runs the declaration and the solution. Raises DsvizError, and what their code raises.
+    """
+    _mark_cells(notebook)
+    program = program_of(cut(notebook))
+    _require_no_solution(notebook, program)
+    declaration = declared_by(program)
+    answers = [cell for cell in notebook.cells if is_answer(cell)]
+    homes = {name: cell.id for cell in answers for name in _defined_in(cell)}
+    if missing := [name for name in declaration.classes if name not in homes]:
+        raise DsvizError(
+            f"no solution cell defines the class {listed(missing)}; put the lines `### BEGIN "
+            "SOLUTION` and `### END SOLUTION` around what students write"
+        )
+    outline = Lab(
+        slug, "", {n: id for n, id in homes.items() if n in declaration.classes}, (), (), ()
+    )
+    solution = submitted(notebook, outline)
+    if problem := missing_library(solution):
+        raise DsvizError(
+            f"{problem}. Of dsviz, a solution can use only Node, Message and DiskError"
+        )
+    classes = executed(compiled(solution.code()))
+    if not classes.keys() >= outline.classes.keys():
+        raise first_error(classes) or DsvizError("the solution's classes are not defined")
+    texts = (cell.source for cell in notebook.cells if cell.cell_type == "markdown")
+    title = [*re.findall(r"(?m)^# (.+)", "\n".join(texts)), slug][0]
+    found = {"title": title, "classes": outline.classes} | measured(declaration, classes)
+    found = json.loads(json.dumps(found))  # as it is read back from the notebook
+    if title == slug:
+        notebook.cells.insert(0, new_markdown_cell(f"# {slug}", id="dsviz-title"))
+    notebook.cells += _ending(slug, declaration.points, found, Rules(declaration, found))
+    course = {"version": VERSION, "measured": found}
+    notebook.metadata.dsviz = nbformat.from_dict({"lab": slug, "course": course})
+    return Custom({}, program, found, solution.cells, submitted(cut(notebook), outline).cells)
+
+
+def _parts(cell: Any) -> list[Statement]:
+    return statements(python_of(cell.source)) if cell.cell_type == "code" else []
+
+
+def _defined_in(cell: Any) -> list[str]:
+    return [
+        name for one in _parts(cell) if not hasattr(one.node, "names") for name in sorted(one.binds)
+    ]
+
+
+def _mark_cells(notebook: Notebook) -> None:
+    """Name each answer after what it defines, because a copied cell keeps its grade id."""
+    declares = [(c, s) for c in notebook.cells for s in _parts(c) if _is_declaration(s.node)]
+    if len(declares) != 1:
+        raise DsvizError(
+            f"it has {counted(len(declares), 'call')} of declare_lab, but the grader needs one, at "
+            'the top level of a cell; see "A lab of your own" in docs/own-course.md'
+        )
+    if points_in(notebook):
+        raise DsvizError(
+            f"only declare_lab gives points, so unmark the cell {min(points_in(notebook))!r}"
+        )
+    notebook.metadata.pop("dsviz", None)
+    (home, call), ids = declares[0], set[str]()
+    for number, cell in enumerate(notebook.cells, 1):
+        is_solution = is_answer(cell) or "BEGIN SOLUTION" in cell.source
+        is_locked = cell.metadata.pop("nbgrader", {}).get("locked") or cell is home
+        if is_solution and (cell.cell_type != "code" or cell is home):
+            raise DsvizError(
+                f"cell {number} cannot be a solution, because students have to read it"
+            )
+        if is_solution:
+            name = re.sub(r"[^a-z0-9]+", "-", "".join(["answer-", *_defined_in(cell)[:1]]).lower())
+            cell.id = name[:60] if name[:60] not in ids else f"answer-{number}"
+            cell.metadata.update(_nbgrader(cell.id, solution=True))
+            ids.add(cell.id)
+        elif is_locked:
+            cell.metadata.update(editable=False, deletable=False)
+    lines = python_of(home.source).split("\n")
+    lines[call.lines[0]] = re.sub(r"^(\w+ *= *)?", f"{VARIABLE} = ", lines[call.lines[0]], count=1)
+    home.source = "\n".join(lines)
+
+
+def _is_declaration(node: ast.stmt) -> bool:
+    call = getattr(node, "value", None)
+    return isinstance(call, ast.Call) and ast.unparse(call.func).endswith("declare_lab")
+
+
+def _require_no_solution(notebook: Notebook, program: Mapping[str, str]) -> None:
+    """A check might use a name of the solution only once it has found a violation."""
+    parts = [one for source in program.values() for one in statements(source)]
+    undefined = needed([VARIABLE], parts)[1].difference(*(one.binds for one in parts))
+    answers = (one for cell in notebook.cells if is_answer(cell) for one in _parts(cell))
+    if used := undefined & {name for one in answers for name in one.binds}:
+        raise DsvizError(
+            f"the declaration uses {listed(used)} from a solution cell, but has to run without the "
+            "solution; take the students' classes as parameters, and move the rest to another cell"
+        )
+
+
+def _nbgrader(id: str, **flags: Any) -> dict[str, Any]:
+    """Return the metadata of a cell that nbgrader knows by this id."""
+    about = dict.fromkeys(("grade", "solution", "task"), False) | {"schema_version": 3}
+    return {"nbgrader": about | {"grade_id": id, "locked": "solution" not in flags} | flags}
+
+
+def _ending(slug: str, points: Mapping[str, int], found: dict[str, Any], rules: Rules) -> list[Any]:
+    total, classes = sum(points.values()), ", ".join(found["classes"])
+    items = [f"**{name}** ({counted(worth, 'point')})" for name, worth in points.items()]
+    items += [f"**{PROGRESS}:** the same operations succeed as with the instructor's solution"]
+    items += ["**no errors:** no handler raises an exception"]
+    grading = _GRADING.format(
+        rules="\n".join(f"{number}. {item}" for number, item in enumerate(items, 1)),
+        progress=len(items) - 1, errors=len(items), most=passing(total) - 1, total=total,
+        faults=rules.allowed, recovery=rules.recovery,
+    )  # fmt: skip
+    opening = (
+        "# Run this cell: it sets up the checks, with the timing of the instructor's solution.\n"
+        "from dsviz import check, open_lab\n\n"
+        f'lab = open_lab("{slug}", {VARIABLE},\n{pformat(found, compact=True, sort_dicts=False)})'
+    )
+    submit = "# Run this cell to get the button that grades this notebook.\nlab.submit()"
+    graded = _nbgrader("check-all", grade=True, points=total)
+    return [
+        new_markdown_cell(grading, id="dsviz-grading"),
+        new_code_cell(opening, id=SET_UP, metadata=_HIDDEN | _nbgrader(SET_UP)),
+        new_code_cell(f"check({classes}, lab=lab.name)", id="check-all", metadata=graded),
+        new_markdown_cell(_SEARCH, id="dsviz-search-text"),
+        new_code_cell(f"lab.search({classes})", id="dsviz-search"),
+        new_markdown_cell(_SUBMIT.format(passing=passing(total), total=total), id="dsviz-hand-in"),
+        new_code_cell(submit, id="dsviz-submit", metadata=dict(_HIDDEN)),
+    ]

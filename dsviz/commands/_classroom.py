@@ -1,0 +1,78 @@
+"""The commands that prepare a course. Each imports its part only when it runs."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+from typing import Any
+
+_SYLLABI = ("12-weeks", "4-weeks", "one-day")
+
+
+def add_classroom(commands: Any) -> None:
+    """Add ``classroom``, ``new-lab`` and ``student-package`` to the subparsers."""
+    classroom = commands.add_parser(
+        "classroom",
+        help="set up an nbgrader course that uses the dsviz grader",
+        description=(
+            "Create a folder with the labs, a course.toml for the term, an nbgrader configuration "
+            "and a secret from which the hidden seeds are derived, then print the next steps."
+        ),
+    )
+    classroom.add_argument("folder", type=Path, metavar="DIR", help="a new or empty folder")
+    classroom.add_argument(
+        "--syllabus",
+        choices=_SYLLABI,
+        default=_SYLLABI[0],
+        help="what course.toml lists (default: 12-weeks)",
+    )
+    classroom.set_defaults(run=_classroom)
+
+    new = commands.add_parser(
+        "new-lab",
+        help="begin a lab of your own, in a course folder",
+        description="Write a small working lab to source/NAME/NAME.ipynb, for you to change.",
+    )
+    new.add_argument("name", metavar="NAME", help="such as durable-store")
+    new.set_defaults(run=_new_lab)
+
+    package = commands.add_parser(
+        "student-package",
+        help="build a package for students, without solutions or answers",
+        description=(
+            "Write a wheel with the lessons and labs, as the course in the current folder has "
+            "them. It has no solutions, and the answers to the labs' questions are hashed."
+        ),
+    )
+    package.add_argument("folder", type=Path, metavar="DIR", help="where to write the wheel")
+    package.add_argument(
+        "--hints", type=int, choices=range(4), default=2,
+        help="how many hints each step of a lab keeps: a question, the approach, and an outline "
+        "(default: 2)",
+    )  # fmt: skip
+    package.add_argument(
+        "--solutions", action="store_true", help="let students see the solution of each step"
+    )
+    package.set_defaults(run=_student_package)
+
+
+def _classroom(args: argparse.Namespace) -> int:
+    from dsviz.classroom.course import make_course
+
+    print(make_course(args.folder, syllabus=args.syllabus))
+    return 0
+
+
+def _new_lab(args: argparse.Namespace) -> int:
+    from dsviz.classroom._example import write_example
+
+    print(write_example(Path(), args.name))
+    return 0
+
+
+def _student_package(args: argparse.Namespace) -> int:
+    from dsviz.student_package import build_student_package
+    from dsviz.student_package.edition import edition_in
+
+    print(build_student_package(args.folder, args.hints, args.solutions, edition_in(Path())))
+    return 0

@@ -1,0 +1,107 @@
+"""Runs the solution of a declared lab, to learn when its faults strike and what has to succeed."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import asdict
+from statistics import mean
+from typing import Any
+
+from dsviz.check._evidence import verdict_of
+from dsviz.check.explorer.explorer import Explorer
+from dsviz.check.explorer.timing import observe
+from dsviz.errors import DsvizError, listed
+from dsviz.grading._declared.declaration import Declaration
+from dsviz.grading._declared.search import CALM, Rules, by_client, no_bugs
+from dsviz.grading.lab import Classes
+from dsviz.grading.run import MAX_EVENTS, bounded
+from dsviz.sim.garbage import garbage_seldom
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
+
+_SAMPLE = 200  # runs with faults, which show how long a run is
+_WORK = 300_000  # events of a normal search, as in the other labs, counting …
+_SETUP = 150  # … this many for choosing and starting each run
+_FEWEST = 100  # runs
+_MOST_EVENTS = MAX_EVENTS // 2  # which leaves room for a design that sends more messages
+
+
+def measured(declaration: Declaration, solution: Classes) -> dict[str, Any]:
+    """Return what `Rules` needs. Raises DsvizError for a lab that could not test anything."""
+    calm = [(declaration.scenario(solution, seed), seed) for seed in range(CALM)]
+    traces = [_run(*one) for one in calm]
+    if not (bug := no_bugs(traces[0])).ok:
+        raise DsvizError(f"the solution fails without faults: {bug.sentence}")
+    if traces[0].history() and all(op.status != "ok" for op in traces[0].history()):
+        raise DsvizError('no operation succeeds with the solution; use self.reply(msg, "ok")')
+    found = {"checks": _positions(declaration, traces[0]), "timing": asdict(observe(calm))}
+    rules = Rules(declaration, found | {"runs": 0})
+    workloads = range(CALM if declaration.has_seed else 1)
+    successes = [_successes(rules, calm[seed][0], seed) for seed in workloads]
+    events = _events_of_a_run(rules, solution, {n for one in successes for n in one["decided"]})
+    return found | {"calm": successes, "runs": max(_FEWEST, int(_WORK / (events + _SETUP)))}
+
+
+def _run(scenario: Scenario, seed: int) -> Trace:
+    trace = bounded(scenario, seed)[0]
+    if len(trace.rows) > _MOST_EVENTS:
+        raise DsvizError(
+            f"a run of the solution has more than {_MOST_EVENTS:,} events; shorten the scenario "
+            "and the clients' timeout, or set timers less often"
+        )
+    return trace
+
+
+def _positions(declaration: Declaration, trace: Trace) -> dict[str, list[int]]:
+    """Return which of the scenario's checks each name in the points stands for."""
+    positions: dict[str, list[int]] = {name: [] for name in declaration.points}
+    titles = []
+    for position, check in enumerate(declaration.outline(trace.seed).checks):
+        verdict = verdict_of(check, trace)
+        names = (verdict.label, verdict.check, getattr(check, "__name__", ""))
+        titles.append(next((name for name in names if name in positions), verdict.title))
+        positions.get(titles[-1], []).append(position)
+    if set(titles) != set(positions):
+        raise DsvizError(
+            f"the points are for {listed(map(repr, positions))}, but the scenario's checks are "
+            f"{listed(map(repr, set(titles)))}; give each check its points"
+        )
+    return positions
+
+
+def _successes(rules: Rules, scenario: Scenario, seed: int) -> dict[str, Any]:
+    """Return what succeeds in every run of a workload, whichever client wins a race."""
+    runs = [_run(scenario, number) for number in range(4 * CALM)]
+    counts = [Counter(op.f for op in run.history() if op.status == "ok") for run in runs]
+    operations = [by_client(run) for run in runs]
+
+    def outcomes(client: str) -> str:
+        attempts = zip(*(one.get(client, ()) for one in operations), strict=False)
+        return "".join(str(int(all(op.status == "ok" for op in same))) for same in attempts)
+
+    own = [runs[seed]] if rules.has_seed else runs
+    return {
+        "clients": {client: outcomes(client) for client in operations[0]},
+        "counts": {kind: min(one[kind] for one in counts) for kind in counts[0]},
+        "decided": [name for name, judge in rules.checks.items() if all(judge(r).ok for r in own)],
+    }
+
+
+@garbage_seldom()
+def _events_of_a_run(rules: Rules, solution: Classes, decided: set[str]) -> float:
+    """Return their mean number. If the solution fails here, the grader's trial says why."""
+    events = []
+
+    def judge(scenario: Scenario, seed: int) -> Trace | None:
+        trace = _run(scenario, seed)
+        events.append(len(trace.rows))
+        if not no_bugs(trace).ok:
+            return None
+        undecided = rules.checks.keys() - decided
+        decided.update(n for n in undecided if rules.checks[n](trace).status != "undecided")
+        return trace
+
+    explorer = Explorer(rules.search, lambda: solution, 0, judge)
+    if all(explorer.passes() for _ in range(_SAMPLE)) and (idle := rules.checks.keys() - decided):
+        raise DsvizError(f"no run decides the check {listed(idle)}, so it would test nothing")
+    return mean(events)

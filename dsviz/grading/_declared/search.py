@@ -1,0 +1,125 @@
+"""The properties and the search of a declared lab. The search's sandbox imports this too."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from math import ceil
+from typing import Any
+
+from dsviz.check._evidence import Finding, verdict_of
+from dsviz.check.exceptions import no_exceptions
+from dsviz.check.explorer.allowed import Allowed
+from dsviz.check.explorer.derived import LONGER, Derived, derived_search
+from dsviz.check.explorer.timing import Timing
+from dsviz.check.verdict import Verdict, holds_for_any_workload
+from dsviz.grading._checking.required_parts import relies_on
+from dsviz.grading._declared.declaration import Declaration, declared_by
+from dsviz.grading._search.runs import Search
+from dsviz.grading.lab import Classes, Property
+from dsviz.grading.properties import no_errors
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import Operation, Trace
+
+CALM = 5  # runs without faults, whose seeds are 0, 1, 2 and so on
+PROGRESS = "it works without faults"
+
+
+@dataclass(frozen=True)
+class _Search(Search, Derived):
+    pass
+
+
+def no_bugs(trace: Trace) -> Verdict:
+    """Judge exceptions as `hunt` does, in the words of the labs."""
+    verdict = no_exceptions(trace)
+    return verdict if verdict.ok else no_errors(trace)
+
+
+def by_client(trace: Trace) -> dict[str, list[Operation]]:
+    """Return each client's operations, in the order in which it began them."""
+    operations: dict[str, list[Operation]] = {}
+    for op in sorted(trace.history(), key=lambda op: op.invoked):
+        operations.setdefault(op.process, []).append(op)
+    return operations
+
+
+class Rules:
+    """What a declaration and the measurements of its solution ask of any submission."""
+
+    def __init__(self, declaration: Declaration, measured: Mapping[str, Any]) -> None:
+        self._declaration, self._measured = declaration, measured
+        self.has_seed = declaration.has_seed
+        timing = Timing(**measured["timing"] | {"timeouts": (*measured["timing"]["timeouts"],)})
+        # After the last fault, a client may wait for one lost reply, and then do all its work.
+        self.recovery = ceil(timing.patience + timing.until + timing.recovery)
+        self._more_time = LONGER * ceil(timing.recovery + timing.longest)
+        outlines = [declaration.outline(seed) for seed in range(CALM)]
+        self.allowed = Allowed(
+            declaration.kinds, {n: v for s in outlines for n, v in s.nodes.items()}
+        )
+        self._any_workload = [holds_for_any_workload(one) for one in outlines[0].checks]
+        self.checks = {name: self._check(name, own) for name, own in measured["checks"].items()}
+        self.progress = self._patient(lambda trace: self._progress(trace))
+        slower = replace(timing, recovery=self.recovery)
+        derived = derived_search(
+            declaration.scenario, self.allowed, slower, all(self._any_workload)
+        )
+        own = {"properties": (no_bugs, *self.checks.values()), "runs": measured["runs"]}
+        self.search: Search = _Search(**vars(derived) | own)
+
+    def calm(self, classes: Classes, seed: int) -> Scenario:
+        """Return the scenario as it is written, with time for a slower design."""
+        scenario = self._declaration.scenario(classes, seed)
+        return replace(scenario, duration=max(scenario.duration, self.recovery))
+
+    def _patient(self, judge: Property) -> Property:
+        vars(judge)["more_time"] = self._more_time
+        return relies_on("operations")(judge)
+
+    def _check(self, name: str, positions: list[int]) -> Property:
+        def judge(trace: Trace) -> Verdict:
+            outline = self._declaration.outline(trace.seed)
+            if any(fault not in trace.faults for fault in outline.faults):  # as after shrinking
+                return Verdict(name, "undecided", "The run lacks a fault of the scenario.")
+            found = [verdict_of(outline.checks[position], trace) for position in positions]
+            worst = max(found, key=lambda one: (one.status == "violated", bool(_doubt(one))))
+            status = "undecided" if _doubt(worst) else worst.status
+            sentence = _doubt(worst) or worst.sentence
+            return replace(worst, check=name, label="", status=status, sentence=sentence)
+
+        is_general = all(self._any_workload[position] for position in positions)
+        return judge if is_general else self._patient(judge)
+
+    def _progress(self, trace: Trace) -> Verdict:
+        """A server that refuses everything violates no safety property, and must earn nothing."""
+        scripted = self._declaration.outline(trace.seed).faults
+        if trace.seed >= CALM or tuple(trace.faults) != scripted:
+            return Verdict(PROGRESS, "ok", "This rule is only about runs without added faults.")
+        wanted = self._measured["calm"][trace.seed * self.has_seed]
+        operations = by_client(trace)
+        for client, outcomes in wanted["clients"].items():
+            # A "1" stands for an operation that has succeeded in every run of the solution.
+            for op, outcome in zip(operations.get(client, ()), outcomes, strict=False):
+                if outcome == "1" and op.status != "ok":
+                    sentence = f"This operation has to succeed when nothing goes wrong: {op}."
+                    return Verdict(PROGRESS, "violated", sentence, op.call_ms, (), (op.id,))
+        done = Counter(op.f for op in trace.history() if op.status == "ok")
+        for kind in Counter(wanted["counts"]) - done:
+            sentence = f"Only {done[kind]} of {wanted['counts'][kind]} {kind} operations succeeded."
+            return Verdict(PROGRESS, "violated", sentence)
+        for verdict in (self.checks[name](trace) for name in wanted["decided"]):
+            if verdict.status == "undecided":
+                sentence = f"The check “{verdict.check}” had nothing to judge. {verdict.sentence}"
+                return Verdict(PROGRESS, "violated", sentence)
+        return Verdict(PROGRESS, "ok", "The operations succeeded.")
+
+
+def _doubt(verdict: Verdict) -> str:
+    return "" if verdict.status == "violated" else Finding.of(verdict).doubt
+
+
+def searches(program: Mapping[str, str], measured: Mapping[str, Any]) -> tuple[Search, ...]:
+    """Return what other labs have as the `SEARCHES` of a module."""
+    return (Rules(declared_by(program), measured).search,)

@@ -1,0 +1,122 @@
+"""`grade` applies the term's dates to each platform's export, or says why it cannot."""
+
+import json
+from io import BytesIO
+from pathlib import Path
+from zipfile import ZipFile
+
+import nbformat
+import pytest
+from classroom.test_gradebooks import FILE, canvas, saved, worksheet
+from classroom.test_platforms import METADATA, NB, OTHER, SLUG, TWO, ZERO, table
+from classroom.test_students import put, zipped
+
+from dsviz.commands.cli import main
+
+TERM = f"""\
+time_zone = "Europe/Berlin"
+steps = [{{ lab = "{SLUG}", due = 2026-10-12 }}, {{ lab = "10-cqrs", due = 2026-10-19 }}]
+"""
+RULE = "[late]\npercent_per_day = 5\n"
+LATE_ON_CANVAS = {f"okaformira_4101_1_{NB}": TWO, f"lindjonas_LATE_4102_2_{NB}": TWO}
+
+
+@pytest.fixture
+def grade(capsys):
+    """Grade these files, and return the exit status, each student's points, and the output."""
+
+    def run(files, more="", *words, folder="in"):
+        put(Path(folder), files)
+        Path("course.toml").write_text(TERM + more, encoding="utf-8")
+        status = main(["grade", folder, "--jobs", "1", *words])
+        rows = table("graded/grades.csv")[1:] if Path("graded/grades.csv").exists() else []
+        return status, {row[0]: row[1] for row in rows}, "".join(capsys.readouterr())
+
+    return run
+
+
+def attempt(user, time, work=TWO, name=NB):
+    return {f"Lab_{user}_attempt_2026-10-{time}_{name}": work}
+
+
+def test_each_day_or_part_of_a_day_costs_and_the_last_minute_does_not(grade):
+    times = {"ada": "12-23-59-59", "ben": "13-00-00-00", "cy": "14-00-00-00", "di": "16-12-00-00"}
+    files = {name: TWO for user in times for name in attempt(user, times[user])}
+    status, points, said = grade(files, RULE + "max_days = 3")
+    assert (status, points) == (0, {"ada": "2", "ben": "1.5", "cy": "1", "di": "0"})
+    note = "Tue 13 Oct 2026, 00:00 CEST, 1 day late, which costs 0.5 of its 2 points"
+    assert note in said
+    assert note in next(Path("graded/feedback").glob("ben*")).read_text("utf-8")
+    assert grade({}, RULE.replace("5", "0"))[1] == dict.fromkeys(times, "2")
+
+
+@pytest.mark.parametrize(
+    ("files", "words"),
+    [
+        ({f"7100-880 - Ada Byron - Oct 14, 2026 905 PM - {NB}": TWO}, ()),
+        ({"submission_metadata.yml": METADATA, f"submission_901/{NB}": TWO}, ()),
+        ({f"Mira Okafor_6101{FILE}/{NB}": TWO}, ("--roster", "roster.csv")),
+    ],
+)
+def test_other_platforms_have_times_too(grade, files, words):
+    saved("roster.csv", worksheet())
+    assert [*grade(files, RULE, *words)[1].values()] == ["1"]
+
+
+def test_without_a_rule_only_a_late_attempt_that_raises_a_grade_needs_a_review(grade):
+    files = attempt("ada", "12-10-00-00") | attempt("ada", "28-10-00-00", TWO + " ")
+    assert grade(files)[:2] == (0, {"ada": "2"})
+    files = attempt("ben", "12-10-00-00", ZERO) | attempt("ben", "28-10-00-00")
+    status, _, said = grade(files)
+    assert (status, f"ben, {SLUG}: Handed in" in said, "16 days late" in said) == (1, True, True)
+
+
+def test_a_late_attempt_in_a_later_download_does_not_lower_a_grade(grade):
+    grade(attempt("ada", "12-10-00-00"), RULE)
+    assert grade(attempt("ada", "14-10-00-00", TWO + " "), RULE, folder="later")[1] == {"ada": "2"}
+
+
+@pytest.mark.parametrize("rule", ["", RULE])
+def test_a_notebook_in_a_later_assignment_raises_no_grade_by_itself(grade, rule):
+    saved("roster.csv", canvas((SLUG, "10.00", ""), ("10-cqrs", "10.00", "")))
+    grade({f"okaformira_4101_1_{NB}": ZERO}, rule, "--roster", "roster.csv")
+    week = {f"{who}_10-cqrs.ipynb": OTHER for who in ("okaformira_4101_3", "lindjonas_4102_4")}
+    files = week | {f"okaformira_4101_5_{NB}": TWO}
+    status, _, said = grade(files, rule, "--roster", "roster.csv", folder="later")
+    assert (status, "the later assignment 10-cqrs" in said) == (1, True)
+    assert "2" not in {row[-1] for file in Path("graded").glob("gradebook*") for row in table(file)}
+
+
+def test_canvas_has_no_times_so_the_command_stops_until_it_gets_them(grade):
+    status, points, said = grade(LATE_ON_CANVAS, RULE)
+    assert (status, points, "handed in by lindjonas_4102." in said) == (2, {}, True)
+    known = f'{RULE}[submitted]\n4102 = {{ "{SLUG}" = 2026-10-13T08:00:00 }}'
+    assert grade({}, known)[:2] == (0, {"okaformira_4101": "2", "lindjonas_4102": "1.5"})
+    assert grade({})[0] == 1
+
+
+def test_a_student_cannot_supply_a_time(grade):
+    files = {f"ada/{NB}": TWO, "ada/timestamp.txt": "2026-10-01 10:00:00 UTC"}
+    assert grade(files, RULE)[0] == 2
+
+
+def test_an_extension_moves_one_deadline_and_needs_a_known_student(grade):
+    files = attempt("u0", "14-10-00-00") | attempt("u1", "14-10-00-00")
+    extension = f'{RULE}[extensions]\n"{{}}" = {{{{ "{SLUG}" = 2026-10-14 }}}}'.format
+    assert grade(files, extension("u0"))[:2] == (0, {"u0": "2", "u1": "1"})
+    saved("roster.csv", canvas((SLUG, "10.00", "")))
+    assert grade({}, extension("Jonas Lind"), "--roster", "roster.csv")[1] == {"u0": "1", "u1": "2"}
+    for words in ((), ("--roster", "roster.csv")):
+        status, _, said = grade({}, extension("u9"), *words)
+        assert (status, "course.toml, line 6: the student 'u9'" in said) == (2, True)
+
+
+def test_canvas_gets_feedback_under_the_names_and_types_of_the_uploads(grade):
+    files = {f"okaformira_4101_1_{NB}": TWO, "lindjonas_4102_2_work.zip": zipped({NB: ZERO})}
+    assert "Re-Upload Submissions" in grade(files)[2]
+    with ZipFile(f"graded/canvas-feedback-{SLUG}.zip") as archive:
+        assert sorted(archive.namelist()) == sorted(files)
+        notebook, packed = map(archive.read, files)
+    nbformat.validate(json.loads(notebook))
+    assert (b"2 of 10 points" in notebook, b"lindjonas" in notebook) == (True, False)
+    assert b"lindjonas" in ZipFile(BytesIO(packed)).read("feedback.html")

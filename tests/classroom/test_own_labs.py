@@ -1,0 +1,202 @@
+"""A lab of one's own is one notebook, and a submission decides nothing about its test."""
+
+import json
+import re
+from pathlib import Path
+
+import nbformat
+import pytest
+from classroom.test_students import put
+from labtools import ROOT
+from own_course import NO_SYNC, OWN, STORE, edit, new_course, rewrite, source, with_store
+
+from dsviz.classroom._folder import Course, CourseError
+from dsviz.commands.cli import main
+from dsviz.grading._declared.labs import program_of
+from dsviz.grading._declared.search import PROGRESS
+
+DECLARATION = 'declare_lab(cluster, points={"linearizable": 8, "never refuses": 2})'
+
+
+@pytest.fixture
+def course(tmp_path, monkeypatch):
+    monkeypatch.chdir(new_course(tmp_path / "fall"))
+    return Path()
+
+
+@pytest.fixture
+def grade(course, capsys):
+    """Grade a notebook's text with a learner's budget, and return the result."""
+
+    def run(text):
+        put(course, {"work.ipynb": text})
+        assert main(["grade", "work.ipynb", "--json", "--quick"]) == 0, capsys.readouterr()
+        return json.loads(capsys.readouterr().out)
+
+    return run
+
+
+def points(result):
+    return {one["name"]: one["points"] for one in result["checks"]}
+
+
+def refusal(course, thorough=False):
+    with pytest.raises(CourseError) as error:
+        Course(course).try_out(OWN, thorough)
+    return str(error.value)
+
+
+# Grades -----------------------------------------------------------------------------------------
+
+
+def test_another_right_design_gets_every_point_and_the_search_finds_a_bug(course, grade):
+    assert grade(with_store(course, STORE))["points"] == 10
+    result = grade(with_store(course, NO_SYNC))
+    assert points(result) == {"linearizable": 0, "never refuses": 2}
+    assert "power" in json.dumps(result)
+
+
+def test_one_search_finds_the_violations_of_both_checks(course, grade):
+    refuses = NO_SYNC.replace(
+        "    def on_read(self, msg):\n",
+        "    def on_read(self, msg):\n"
+        "        if self.began > 0 and msg.key == 'y':\n"
+        "            return self.reply(msg, 'fail')\n",
+    ).replace("def on_start(self):\n", "def on_start(self):\n        self.began = self.now\n")
+    assert points(grade(with_store(course, refuses))) == {"linearizable": 0, "never refuses": 0}
+
+
+def test_a_broken_rule_cannot_pass_however_little_it_is_worth(course, grade):
+    rewrite(course, OWN, '8, "never refuses": 2', '1, "never refuses": 19')
+    result = grade(with_store(course, NO_SYNC))
+    assert (result["points"], result["max"], result["passed"]) == (13, 20, False)
+
+
+@pytest.mark.parametrize("instead", ["pass", 'self.reply(msg, "fail")'])
+def test_doing_nothing_earns_nothing(course, grade, instead):
+    result = grade(with_store(course, STORE.replace('self.reply(msg, "ok")', instead)))
+    assert result["points"] == 0
+    assert PROGRESS in json.dumps(result)
+
+
+def test_a_submission_cannot_change_its_test(course, grade):
+    text = with_store(course, NO_SYNC)
+    forged = text.replace("2})", "2}, faults=[])").replace("(linearizable, never", "(never")
+    forged = re.sub(r"(runs['\"]: )\d+", r"\g<1>0", forged)
+    assert forged.count("faults=[]") == 1
+    assert grade(forged)["points"] == grade(text)["points"] == 2
+
+
+def test_the_declaration_narrows_the_faults(course, grade):
+    rewrite(course, OWN, "import Client,", "import Client, Crash,")
+    rewrite(course, OWN, "2})", "2}, faults=[Crash])")
+    assert grade(with_store(course, NO_SYNC))["points"] == 10
+    rewrite(course, OWN, "[Crash]", "[]")
+    assert grade(with_store(course, NO_SYNC))["points"] == 10
+
+
+def test_a_scenario_may_have_a_seed_its_own_faults_and_our_building_blocks(course, grade):
+    rewrite(course, OWN, "import Client,", "import Client, Pause, Player,")
+    rewrite(course, OWN, "def cluster(Store):", "def cluster(Store, seed):")
+    rewrite(course, OWN, "def never", "from dsviz.check.invariants import fresh_reads\n\ndef never")
+    rewrite(course, OWN, '("x", 15)', '("x", 15 + seed % 20)')
+    rewrite(course, OWN, "Network(5), ", 'Network(5), [Pause("db", at=40, duration=9)], ')
+    rewrite(course, OWN, "(linearizable, never", "(fresh_reads, never")
+    rewrite(course, OWN, '"linearizable": 8', '"fresh_reads": 8')
+    assert grade(with_store(course, STORE))["points"] == 10
+    assert grade(with_store(course, NO_SYNC))["points"] == 2
+
+
+def test_a_notebook_is_not_graded_without_its_course(course, tmp_path, monkeypatch, capsys):
+    put(tmp_path, {"elsewhere/in/ada/store.ipynb": with_store(course, STORE)})
+    monkeypatch.chdir(tmp_path / "elsewhere")
+    assert main(["grade", "in/ada/store.ipynb"]) == 2
+    assert main(["grade", "in"]) == 1
+    assert "".join(capsys.readouterr()).count("that course's folder") == 2
+    assert [row["points"] for row in json.loads(Path("graded/marks.json").read_bytes())] == [None]
+
+
+def test_a_changed_declaration_is_not_answered_from_a_saved_result(course):
+    def graded():
+        assert main(["grade", "in", "--quick", "--jobs", "1"]) == 0
+        return json.loads(Path("graded/preview/marks.json").read_bytes())[0]["points"]
+
+    put(course, {"in/ada/store.ipynb": with_store(course, NO_SYNC)})
+    assert graded() == 2
+    rewrite(course, OWN, "2})", "2}, faults=[])")
+    assert graded() == 10
+
+
+def test_a_course_among_the_submissions_is_never_run(course, capsys):
+    rewrite(course, OWN, DECLARATION, f"open('ran', 'w')\n{DECLARATION}")
+    assert main(["grade", "..", "--secret", "course.secret"]) == 2
+    assert "among the submissions" in capsys.readouterr().err
+    assert not Path("ran").exists()
+
+
+# Before anything is handed out --------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "said"),
+    [
+        ("self.disk.sync()\n        self.reply", "self.reply", "the solution does not pass"),
+        ("### ", "# ", "no solution cell defines the class Store"),
+        ("self.data.get(", "self.date.get(", "the solution fails without faults"),
+        ('self.reply(msg, "ok"', 'self.reply(msg, "fail"', "no operation succeeds"),
+        (DECLARATION, "", "0 calls of declare_lab"),
+        (DECLARATION, f"{DECLARATION}\n{DECLARATION}", "2 calls of declare_lab"),
+        ('"linearizable": 8', '"linear": 8', "the scenario's checks are 'linearizable'"),
+        ('"linearizable": 8', '"linearizable": 0.5', "a whole number above 0"),
+        ("2})", "2}, version=2)", "upgrade dsviz"),
+        ("2})", "2}, faults=['Fire'])", "'Fire' is not a kind"),
+        ("def cluster(Store)", "def cluster(Server)", "the declaration uses Store"),
+        ("Network(5)", "Network(1 / 0)", "cell 5 of the lab, line 12: ZeroDivisionError"),
+        ("def never", "import numpy\nnumpy.e\ndef never", None),
+        ("for op in trace", "import numpy\n    for op in trace", "no numpy"),
+        ('"ok", "No request', '"undecided", "No request', "no run decides the check never"),
+    ],
+)
+def test_a_lab_with_a_mistake_gets_one_message(course, old, new, said):
+    rewrite(course, OWN, old, new)
+    if said is None:  # the declaration does not need that import
+        Course(course).try_out(OWN, thorough=False)
+    else:
+        assert said in refusal(course)
+
+
+def test_a_solution_that_is_only_partly_marked_is_found(course):
+    def change(notebook, _):
+        code = re.sub(r" *###.*\n?", "", notebook.cells[2].source)
+        notebook.cells[2].source = "### BEGIN SOLUTION\nUNUSED = 1\n### END SOLUTION\n" + code
+
+    edit(course, OWN, change)
+    assert "still contains the solution" in refusal(course)
+
+
+def test_the_students_version_has_no_solution_and_no_output(course):
+    def change(notebook, _):
+        output = nbformat.v4.new_output("stream", text="self.data[msg.key] = msg.value")
+        notebook.cells[4].outputs = [output]
+        notebook.metadata.widgets = {"state": "self.data[msg.key] = msg.value"}
+
+    edit(course, OWN, change)
+    handout = Course(course).handout(OWN)
+    assert "self.data" not in json.dumps(handout)
+    assert "declare_lab(" in "".join(program_of(handout).values())
+
+
+@pytest.mark.parametrize("name", [OWN, "04-quorum", "P9-mine", "my lab", "../up"])
+def test_a_new_lab_replaces_nothing_and_needs_a_plain_name(course, name, capsys):
+    before = source(course, OWN).read_bytes(), sorted(course.glob("source/*"))
+    assert main(["new-lab", name]) == 2
+    assert capsys.readouterr().err.count("\n") == 1
+    assert (source(course, OWN).read_bytes(), sorted(course.glob("source/*"))) == before
+
+
+def test_the_guide_is_short_and_its_declaration_works(course):
+    guide = (ROOT / "docs/own-course.md").read_text("utf-8")
+    (code,) = re.findall(r"(?s)```python\n(.*?)```", guide)
+    edit(course, OWN, lambda notebook, _: notebook.cells[4].update(source=code))
+    Course(course).try_out(OWN, thorough=False)
+    assert len(guide.split()) < 900
