@@ -7,13 +7,12 @@ their own upload. So the feedback has to be of that type: a page named ``.ipynb`
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
-from io import BytesIO
+from collections.abc import Iterable, Sequence
 from pathlib import Path
-from zipfile import ZIP_DEFLATED, ZipFile
 
 from nbformat import v4, writes
 
+from dsviz.classroom._imports import zipped
 from dsviz.classroom.feedback import framed
 from dsviz.classroom.gradescope import as_text
 from dsviz.classroom.many import Row
@@ -25,35 +24,22 @@ _ABOUT = "# Feedback\n\nTo replay the failing runs, choose *Trust Notebook* in t
 
 def feedback_zips(
     graded: Sequence[tuple[Submitter, Row]], out: Path
-) -> Iterator[tuple[str, list[str], bytes]]:
-    """Yield each lab with the names in its zip, and the zip."""
-    labs: dict[str, dict[str, tuple[str, Row]]] = defaultdict(dict)
-    for submitter, row in graded:
+) -> Iterable[tuple[str, dict[str, bytes]]]:
+    """Return each lab with the files of its zip: one for each student."""
+    labs: dict[str, dict[str, bytes]] = defaultdict(dict)
+    for submitter, row in {(one.label, row["lab"]): (one, row) for one, row in graded}.values():
         if submitter.platform in (CANVAS, ANONYMOUS):
-            labs[row["lab"]][submitter.label] = Path(submitter.named).name, row
-    for lab, students in sorted(labs.items()):
-        files = {name: _as_type_of(name, row, out) for name, row in students.values()}
-        yield lab, [*files], _zipped(files)
+            name = Path(submitter.named).name
+            labs[row["lab"]][name] = _as_type_of(name, row, (out / row["feedback"]).read_bytes())
+    return sorted(labs.items())
 
 
-def _as_type_of(name: str, row: Row, out: Path) -> str | bytes:
-    page = (out / row["feedback"]).read_text(encoding="utf-8")
+def _as_type_of(name: str, row: Row, page: bytes) -> bytes:
     if is_zip(name):
-        return _zipped({"feedback.html": page})
+        return zipped({"feedback.html": page})
     if ".ipynb" not in name.lower():
-        return page if name.endswith(".html") else as_text(row)
+        return page if name.endswith(".html") else as_text(row).encode(errors="replace")
     text = v4.new_output("stream", text=as_text(row))
-    runs = v4.new_output("display_data", {"text/html": framed(page)})
-    cells = [
-        v4.new_markdown_cell(_ABOUT, id="about"),
-        v4.new_code_cell(id="feedback", outputs=[text, runs]),
-    ]
+    runs = v4.new_output("display_data", {"text/html": framed(page.decode())})
+    cells = [v4.new_markdown_cell(_ABOUT, id="a"), v4.new_code_cell(id="b", outputs=[text, runs])]
     return str(writes(v4.new_notebook(cells=cells))).encode(errors="backslashreplace")
-
-
-def _zipped(files: dict[str, str | bytes]) -> bytes:
-    content = BytesIO()
-    with ZipFile(content, "w", ZIP_DEFLATED) as archive:
-        for name, data in files.items():
-            archive.writestr(name, data)
-    return content.getvalue()

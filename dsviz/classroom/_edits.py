@@ -21,7 +21,7 @@ from dsviz.grading.submission import source_of
 
 Notebook = Any
 
-#: For each lab, the `digest` of its solution in every release.
+#: For each release, its commit and the `digest` of each solution that was new in it.
 RELEASED = Path(__file__).with_name("released_solutions.txt")
 #: The ids of the text cells that state what is graded.
 GRADED_TEXT = re.compile("rules|questions(-choice)?|estimate-text|interface|toolkit|twist")

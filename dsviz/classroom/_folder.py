@@ -62,7 +62,7 @@ class Course:
         """Return a lab for the student package, or None if ours is the same."""
         master = self.master(slug)
         if slug in self._ours:
-            ours = _read(notebooks_of("solutions") / slug / f"{slug}.ipynb")
+            ours = _ours(slug)
             if _edits.digest(master) in {_edits.digest(ours), *_edits.released()}:
                 if "course" not in master.metadata.dsviz:
                     return None
@@ -89,14 +89,11 @@ class Course:
             run = partial(grade, _start=practice_nursery)
             if run(Submission(lab, dict(lab._custom.blank))).passed:
                 raise DsvizError("the students' version passes, so it still contains the solution")
-            result = run(
-                Submission(thorough_lab(lab) if thorough else lab, {**lab._custom.solution})
-            )
+            lab = thorough_lab(lab) if thorough else lab
+            result = run(Submission(lab, dict(lab._custom.solution)))
             if result.points < result.max or result.to_dict().get("needs_review"):
                 said = "\n".join([table(result.marks), *result.notes])
-                raise DsvizError(
-                    f"the solution does not pass, so fix it or narrow the faults:\n{said}"
-                )
+                raise DsvizError(f"the solution does not pass; fix it, or narrow `faults`:\n{said}")
 
     @contextmanager
     def _about(self, slug: str) -> Iterator[None]:
@@ -106,9 +103,7 @@ class Course:
             raise CourseError(f"{self._source / slug}: {with_place(error)}") from None
 
     def _checked(self, slug: str) -> tuple[Lab, Notebook]:
-        path, ours = (
-            top / slug / f"{slug}.ipynb" for top in (self._source, notebooks_of("solutions"))
-        )
+        path = self._source / slug / f"{slug}.ipynb"
         with self._about(slug):
             self._require_one_notebook(path)
             if slug not in self._ours:
@@ -116,7 +111,7 @@ class Course:
 
                 master = _read(path)
                 return customized(slug, completed(slug, master)), master
-            original = _read(ours)
+            original = _ours(slug)
             master = _read(path) if path.exists() else original
             if _edits.digest(master) not in _edits.released() - {_edits.digest(original)}:
                 _edits.require_gradable(master, original)
@@ -144,6 +139,10 @@ def why_no_name(name: str) -> str:
     if re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_-]{0,59}", name) and not is_problem(name):
         return ""
     return "a lab's name has up to 60 letters, digits, - and _, and does not begin like P1"
+
+
+def _ours(slug: str) -> Notebook:
+    return _read(notebooks_of("solutions") / slug / f"{slug}.ipynb")
 
 
 def _read(path: Path) -> Notebook:

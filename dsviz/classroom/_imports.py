@@ -9,9 +9,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
+from io import BytesIO
 from itertools import chain, count
 from pathlib import Path
 from typing import Any, NamedTuple
+from zipfile import ZIP_DEFLATED, ZipFile
 
 from dsviz.classroom.spreadsheet import sheet_bytes
 
@@ -74,14 +76,14 @@ class Imports:
         self.tables[name] = table
         return name
 
-    def add_zip(self, content: bytes, entries: list[str], usual: str) -> str:
+    def add_zip(self, files: dict[str, bytes], usual: str) -> str:
         """Add a zip of feedback pages, under its `usual` name if that is free. Return the name."""
         of_lab = (name for name in self.zips if re.fullmatch(rf"{usual}(-\d+)?\.zip", name))
-        replaced = [name for name in of_lab if {*self.zips[name]} <= {*entries}]
+        replaced = [name for name in of_lab if {*self.zips[name]} <= {*files}]
         for name in replaced:
             del self.zips[name]
-        name = self._place(content, replaced, [f"{usual}.zip"])
-        self.zips[name] = entries
+        name = self._place(zipped(files), replaced, [f"{usual}.zip"])
+        self.zips[name] = [*files]
         return name
 
     def _place(self, content: bytes, replaced: list[str], names: list[str]) -> str:
@@ -95,3 +97,11 @@ class Imports:
         self.obsolete = (self.obsolete | {*replaced}) - {name}
         self.files[name] = content
         return name
+
+
+def zipped(files: dict[str, bytes]) -> bytes:
+    """Return a zip of these files."""
+    with ZipFile(content := BytesIO(), "w", ZIP_DEFLATED) as archive:
+        for name, data in files.items():
+            archive.writestr(name, data)
+    return content.getvalue()

@@ -21,7 +21,7 @@ from dsviz.classroom.packed import content_at
 from dsviz.classroom.platforms import ANONYMOUS, CANVAS, MOODLE, Submitter, submitter_named
 from dsviz.classroom.roster import NoMatchError, Roster, squashed
 from dsviz.classroom.work import Late
-from dsviz.errors import DsvizError, _abridged
+from dsviz.errors import DsvizError, _abridged, listed
 
 # A day and a month that are both numbers could be in either order.
 _UNAMBIGUOUS = re.compile(r"(\d{4}-\d\d-\d\d|.*[A-Za-z]{3}.*\d{4}).*\d:\d\d")
@@ -66,7 +66,7 @@ class Lateness:
             who = _abridged(list(dict.fromkeys(labels)))
             if term.percent_per_day or term.max_days is not None:
                 raise DsvizError(_NO_TIMES.format(term=term.path, lab=lab, who=who))
-            self.remarks.append(f"Nothing says when {lab} was handed in by {who}.")
+            self.remarks.append(f"{lab} counts as in time for {who}, whose times are unknown.")
 
     def deadline(self, label: str, lab: str) -> datetime:
         """Return when a lab is due for a submitter. A group has its members' longest extension."""
@@ -123,9 +123,7 @@ class Lateness:
         labels = {one.label for one in self._submitters if squashed(student) in _names(one)}
         mistake = self._term.mistake(f"the student {student!r} {problem}", table, student)
         if len({one.people for one in self._submitters if one.label in labels}) > 1:
-            raise self._term.mistake(
-                f"{student!r} could be {' or '.join(sorted(labels))}", table, student
-            )
+            raise self._term.mistake(f"{student!r} fits {listed(labels)}", table, student)
         if squashed(student) not in self._known:
             if self._roster:
                 raise mistake
@@ -154,11 +152,9 @@ def _assignments(term: Term, entries: Iterable[Entry]) -> dict[Path, str]:
 
 def _collected(entry: Entry) -> str:
     """Return nbgrader's time for ``submitted/STUDENT/LAB``. Any other such file is a student's."""
+    top = entry.root if entry.root.name == "submitted" else entry.root / "submitted"
     for folder in entry.path.parents:
-        if folder.parent.parent.name == "submitted" and folder.parent.parent in (
-            entry.root,
-            entry.root / "submitted",
-        ):
+        if folder.parent.parent == top:
             with suppress(DsvizError):
                 return content_at(folder / "timestamp.txt")[:100].decode(errors="replace").strip()
     return ""

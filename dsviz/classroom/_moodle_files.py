@@ -5,9 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from io import BytesIO
 from pathlib import Path
-from zipfile import ZIP_DEFLATED, ZipFile
 
 from dsviz.classroom._groups import groups_in
 from dsviz.classroom._matching import match
@@ -66,8 +64,8 @@ def participants_of(entries: Sequence[Entry]) -> Participants:
 
 def feedback_zips(
     graded: Sequence[tuple[Submitter, Row]], participants: Participants, out: Path
-) -> Iterator[tuple[str, list[str], bytes]]:
-    """Yield each lab with the names in its zip, and the zip: everyone's best notebook's page."""
+) -> Iterator[tuple[str, dict[str, bytes]]]:
+    """Yield each lab with the files of its zip: everyone's best notebook's page."""
     pages: dict[str, dict[str, dict[Submitter, str]]] = defaultdict(lambda: defaultdict(dict))
     for submitter, row in sorted(graded, key=lambda pair: pair[1]["points"]):
         for name, number in participants.get(submitter, ()):
@@ -75,9 +73,6 @@ def feedback_zips(
             inside = f"{plain}_{number}_assignsubmission_file/feedback.html"
             pages[row["lab"]][inside][submitter] = row["feedback"]
     for lab, files in sorted(pages.items()):
-        content = BytesIO()
-        with ZipFile(content, "w", ZIP_DEFLATED) as archive:
-            for inside, candidates in sorted(files.items()):
-                if len(candidates) == 1:  # otherwise it is unclear whose work is theirs
-                    archive.write(out / candidates.popitem()[1], inside)
-        yield lab, archive.namelist(), content.getvalue()
+        # With several candidates, it is unclear whose work is theirs.
+        clear = ((inside, *own.values()) for inside, own in sorted(files.items()) if len(own) == 1)
+        yield lab, {inside: (out / page).read_bytes() for inside, page in clear}

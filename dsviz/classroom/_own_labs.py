@@ -6,7 +6,6 @@ import ast
 import json
 import re
 from collections.abc import Mapping
-from pprint import pformat
 from typing import Any
 
 import nbformat
@@ -61,19 +60,16 @@ def completed(slug: str, notebook: Notebook) -> Custom:
     declaration = declared_by(program)
     answers = [cell for cell in notebook.cells if is_answer(cell)]
     homes = {name: cell.id for cell in answers for name in _defined_in(cell)}
-    if missing := [name for name in declaration.classes if name not in homes]:
+    homes = {name: id for name, id in homes.items() if name in declaration.classes}
+    if missing := {*declaration.classes} - {*homes}:
         raise DsvizError(
             f"no solution cell defines the class {listed(missing)}; put the lines `### BEGIN "
             "SOLUTION` and `### END SOLUTION` around what students write"
         )
-    outline = Lab(
-        slug, "", {n: id for n, id in homes.items() if n in declaration.classes}, (), (), ()
-    )
+    outline = Lab(slug, "", homes, (), (), ())
     solution = submitted(notebook, outline)
     if problem := missing_library(solution):
-        raise DsvizError(
-            f"{problem}. Of dsviz, a solution can use only Node, Message and DiskError"
-        )
+        raise DsvizError(f"{problem}. Of dsviz, it can use only Node, Message and DiskError")
     classes = executed(compiled(solution.code()))
     if not classes.keys() >= outline.classes.keys():
         raise first_error(classes) or DsvizError("the solution's classes are not defined")
@@ -94,9 +90,8 @@ def _parts(cell: Any) -> list[Statement]:
 
 
 def _defined_in(cell: Any) -> list[str]:
-    return [
-        name for one in _parts(cell) if not hasattr(one.node, "names") for name in sorted(one.binds)
-    ]
+    own = (one for one in _parts(cell) if not isinstance(one.node, ast.Import | ast.ImportFrom))
+    return [name for one in own for name in sorted(one.binds)]
 
 
 def _mark_cells(notebook: Notebook) -> None:
@@ -107,19 +102,15 @@ def _mark_cells(notebook: Notebook) -> None:
             f"it has {counted(len(declares), 'call')} of declare_lab, but the grader needs one, at "
             'the top level of a cell; see "A lab of your own" in docs/own-course.md'
         )
-    if points_in(notebook):
-        raise DsvizError(
-            f"only declare_lab gives points, so unmark the cell {min(points_in(notebook))!r}"
-        )
+    if graded := points_in(notebook):
+        raise DsvizError(f"only declare_lab gives points, so unmark the cell {min(graded)!r}")
     notebook.metadata.pop("dsviz", None)
     (home, call), ids = declares[0], set[str]()
     for number, cell in enumerate(notebook.cells, 1):
         is_solution = is_answer(cell) or "BEGIN SOLUTION" in cell.source
         is_locked = cell.metadata.pop("nbgrader", {}).get("locked") or cell is home
         if is_solution and (cell.cell_type != "code" or cell is home):
-            raise DsvizError(
-                f"cell {number} cannot be a solution, because students have to read it"
-            )
+            raise DsvizError(f"cell {number} cannot be a solution, because students must read it")
         if is_solution:
             name = re.sub(r"[^a-z0-9]+", "-", "".join(["answer-", *_defined_in(cell)[:1]]).lower())
             cell.id = name[:60] if name[:60] not in ids else f"answer-{number}"
@@ -168,7 +159,7 @@ def _ending(slug: str, points: Mapping[str, int], found: dict[str, Any], rules: 
     opening = (
         "# Run this cell: it sets up the checks, with the timing of the instructor's solution.\n"
         "from dsviz import check, open_lab\n\n"
-        f'lab = open_lab("{slug}", {VARIABLE},\n{pformat(found, compact=True, sort_dicts=False)})'
+        f'lab = open_lab("{slug}", {VARIABLE}, {found!r})'
     )
     submit = "# Run this cell to get the button that grades this notebook.\nlab.submit()"
     graded = _nbgrader("check-all", grade=True, points=total)

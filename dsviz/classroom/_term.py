@@ -104,10 +104,8 @@ class Term:
         for student, own in self._table(data.get(key, {}), None, key).items():
             for lab, value in self._table(own, None, key, student).items():
                 if lab not in self.due:
-                    problem = f"{lab!r} is not a lab with a due date"
-                    problem += '; put a student\'s name in quotes if it has a "."' * (
-                        type(value) is dict
-                    )
+                    advice = '; put a name with a "." in quotes' * isinstance(value, dict)
+                    problem = f"{lab!r} is not a lab with a due date{advice}"
                     raise self.mistake(problem, key, student, lab)
                 times.setdefault(student, {})[lab] = self._moment(value, key, student, lab)
         return times

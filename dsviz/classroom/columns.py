@@ -83,11 +83,8 @@ def _fit(title: str, lab: str) -> int:
     plain, name = squashed(title), squashed(name)
     if lab_named(lab).is_declared:  # its name need not have a number
         own = f"({squashed(lab)}|{name})"
-        return (
-            _EXACT
-            if re.fullmatch(f"(lab)?{own}+(lab)?", plain)
-            else _MENTIONS * bool(re.search(own, plain))
-        )
+        is_exact = re.fullmatch(f"(lab)?{own}+(lab)?", plain)
+        return _EXACT if is_exact else _MENTIONS * bool(re.search(own, plain))
     if re.fullmatch(f"{kind}?(0?{number}{topic}|(0?{number})?({topic})?{name}){kind}?", plain):
         return _EXACT
     if re.fullmatch(f"{kind}0?{number}|{kind}?{topic}{kind}?", plain):

@@ -40,9 +40,7 @@ def results_json(row: Mapping[str, Any], warning: str = "") -> bytes:
 
 def as_text(row: Mapping[str, Any]) -> str:
     """Return all of a result as plain text."""
-    tests = (
-        "{name}: {score} of {max_score}\n{output}".format(**_test(one)) for one in row["checks"]
-    )
+    tests = map("{name}: {score} of {max_score}\n{output}".format_map, map(_test, row["checks"]))
     return "\n\n".join([_summary(row), *tests])
 
 

@@ -94,9 +94,8 @@ def task_of(student: str, path: Path, root: Path, settings: Settings) -> tuple[T
         settings.late.get(path),
     )
     kind = "thorough" if thorough else "with evidence"
-    return task, _key(
-        content, slug, student, fingerprint(), secret or "", kind, repr((task.custom, task.late))
-    )
+    course = repr((task.custom, task.late))
+    return task, _key(content, slug, student, fingerprint(), secret or "", kind, course)
 
 
 def _refused(student: str, file: str, lab: str, reason: str) -> Row:

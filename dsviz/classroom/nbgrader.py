@@ -29,17 +29,9 @@ from nbgrader.preprocessors import (
 from nbgrader.preprocessors.base import NbGraderPreprocessor
 from traitlets import Bool, Unicode
 
+from dsviz.classroom import _nbgrader_course as own_course
 from dsviz.classroom._copies import REVIEW_NOTE, is_blank, is_reference
 from dsviz.classroom._edits import graded_cells, points_in
-from dsviz.classroom._nbgrader_course import (
-    PENALTY,
-    Assignment,
-    HandoutExporter,
-    ReleaseAssignment,
-    TermPenalties,
-    course_of,
-    refusing,
-)
 from dsviz.classroom.course import secret_in
 from dsviz.classroom.feedback import framed, page
 from dsviz.classroom.handed_in import by_names_of_labs, rebuilt
@@ -48,7 +40,6 @@ from dsviz.classroom.resubmissions import _NEEDS_REVIEW, ReleaseFeedback, forget
 from dsviz.classroom.students import standing_for, submission_at
 from dsviz.content._installation import require_full_package
 from dsviz.errors import DsvizError
-from dsviz.grading._lab_data.custom import Custom
 from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
@@ -58,9 +49,7 @@ from dsviz.grading.sandbox.isolation import require_full_sandbox
 from dsviz.grading.submission import Submission
 from dsviz.grading.variant import variant
 
-_GENERATE = (
-    "nbgrader does not have the current points; run `nbgrader generate_assignment {} --force`"
-)
+_GENERATE = "nbgrader does not have the current points; run its `generate_assignment {} --force`"
 _BESIDE_BLANK = f"beside the unsolved lab, {REVIEW_NOTE}"
 
 
@@ -98,7 +87,7 @@ class JudgeExecute(NbGraderPreprocessor):
         except Version1Error:
             raise  # nbgrader then says that this student has no mark yet
         except DsvizError as error:
-            return self._filled(nb, {}, [], f"{error}."), resources
+            return self._filled(nb, {}, Result("", (), (f"{error}.",))), resources
         handed_in = list(found.values())
         if self.secret:
             lab = variant(handed_in[0].lab, secret_in(Path(self.secret)))
@@ -116,17 +105,14 @@ class JudgeExecute(NbGraderPreprocessor):
             unclear = [result]
         if late := assignment.late(about["student"]):
             result = late.applied_to(result)
-            resources[PENALTY] = result._penalty
+            resources[own_course.PENALTY] = result._penalty
             self.log.warning("%s: %s.", about["student"], result.notes[0])
             unclear += [result] * bool(late.share is None and result.points)
         if unclear:
             self._ask_for_review(about, unclear[0])
             resources[_NEEDS_REVIEW] = True
-        notes = ". ".join(result.notes)
         html = page(result, submission.lab.title, about["student"], f"{about['notebook']}.ipynb")
-        return self._filled(
-            nb, asked, list(result.marks), notes, html, submission.lab._custom
-        ), resources
+        return self._filled(nb, asked, result, html), resources
 
     def _ask_for_review(self, about: dict[str, str], result: Result) -> None:
         """Warn, and flag the submission. Instructors set flags too, so only they remove one."""
@@ -144,15 +130,8 @@ class JudgeExecute(NbGraderPreprocessor):
             if any(one.manual_score is not None for one in grades):
                 self.log.warning("%s keeps the points that you set by hand for %s.", student, lab)
 
-    def _filled(
-        self,
-        nb: Any,
-        asked: dict[str, str],
-        marks: list[Mark],
-        said: str,
-        html: str = "",
-        custom: Custom | None = None,
-    ) -> Any:
+    def _filled(self, nb: Any, asked: dict[str, str], result: Result, html: str = "") -> Any:
+        marks, said = result.marks, ". ".join(result.notes)
         for cell in nb.cells:
             about = cell.metadata.get("nbgrader", {})
             if cell.cell_type != "code":
@@ -161,7 +140,7 @@ class JudgeExecute(NbGraderPreprocessor):
             if not about.get("grade"):
                 continue
             own = [m for m in marks if about.get("grade_id") == asked.get(m.name, "check-all")]
-            points = rounded(sum(m.points * custom.weight(m.name) for m in own)) if custom else 0
+            points = rounded(sum(m.points * result._custom.weight(m.name) for m in own))
             shown = html if about.get("grade_id") == "check-all" else ""
             cell.outputs = _outputs(own, min(points, about["points"]), said, shown)
         return nb
@@ -174,7 +153,7 @@ class SubmissionExporter(NotebookExporter):
         super().__init__(*args, **kw)
         self._judge = judge = JudgeExecute(parent=self)
         if getattr(self.parent, "_sanitizing", False):
-            with refusing(self.log, "graded"):
+            with own_course.refusing(self.log, "graded"):
                 judge.require_ready()
                 self.assignments = self._ready()
             if not judge.thorough:
@@ -184,13 +163,15 @@ class SubmissionExporter(NotebookExporter):
                 added = self._added(notebook)
                 forget_if_changed(self.parent.coursedir, notebook, judge, self.parent.force, added)
 
-    def _ready(self) -> dict[str, Assignment]:
+    def _ready(self) -> dict[str, own_course.Assignment]:
         """Return the labs to grade. Raises if one of them cannot be graded as it was generated."""
         coursedir = self.parent.coursedir
-        course = course_of(coursedir)
+        course = own_course.course_of(coursedir)
         by_names_of_labs(self.parent)
         slugs = sorted({Path(folder).name for folder in self.parent.assignments})
-        assignments = {slug: Assignment(course, slug, coursedir, self.config) for slug in slugs}
+        assignments = {
+            slug: own_course.Assignment(course, slug, coursedir, self.config) for slug in slugs
+        }
         with Gradebook(coursedir.db_url) as book:
             generated = {one.name: one.max_score for one in book.assignments}
         for slug, assignment in assignments.items():
@@ -298,8 +279,8 @@ def configure(c: Any, course: Path, name: str = "dsviz") -> None:
     c.GenerateAssignment.preprocessors = [
         ClearLabSolutions if step is ClearSolutions else step for step in steps
     ]
-    c.GenerateAssignment.exporter_class = HandoutExporter
-    c.ExchangeFactory.release_assignment = ReleaseAssignment
+    c.GenerateAssignment.exporter_class = own_course.HandoutExporter
+    c.ExchangeFactory.release_assignment = own_course.ReleaseAssignment
     c.OverwriteCells.add_missing_cells = True
     c.Autograde.exporter_class = SubmissionExporter
     c.Autograde.autograde_preprocessors = [
@@ -308,7 +289,7 @@ def configure(c: Any, course: Path, name: str = "dsviz") -> None:
         ClearMetadataPreprocessor,
         LimitOutput,
         SaveAutoGrades,
-        TermPenalties,
+        own_course.TermPenalties,
         CheckCellMetadata,
     ]
     c.ExchangeFactory.release_feedback = ReleaseFeedback

@@ -128,8 +128,8 @@ def moodle_feedback(
     final = _final(entries, rows)
     return [
         "For Moodle's 'Upload multiple feedback files in a zip': "
-        f"{record.folder / record.imports.add_zip(content, names, f'moodle-feedback-{lab}')}"
-        for lab, names, content in _moodle_files.feedback_zips(final, participants, record.folder)
+        f"{record.folder / record.imports.add_zip(files, f'moodle-feedback-{lab}')}"
+        for lab, files in _moodle_files.feedback_zips(final, participants, record.folder)
     ]
 
 
@@ -137,8 +137,8 @@ def canvas_feedback(entries: Sequence[Entry], rows: Sequence[Row], record: Recor
     """Make the zips of feedback for Canvas."""
     return [
         "For Canvas's 'Re-Upload Submissions': "
-        f"{record.folder / record.imports.add_zip(content, names, f'canvas-feedback-{lab}')}"
-        for lab, names, content in _canvas_files.feedback_zips(_final(entries, rows), record.folder)
+        f"{record.folder / record.imports.add_zip(files, f'canvas-feedback-{lab}')}"
+        for lab, files in _canvas_files.feedback_zips(_final(entries, rows), record.folder)
     ]
 
 
@@ -222,9 +222,8 @@ def remarks(entries: Sequence[Entry], rows: Sequence[Row], term: Sequence[Graded
     # The best attempt counts, and of two equal ones the one that was on time.
     ranked = sorted(rows, key=lambda row: (row["points"] or 0, not row.get("late")))
     counting = {(row["student"], row["lab"]): row for row in ranked}
-    is_late = {
-        r["student"] for r in counting.values() if r.get("late") and r.get("penalty", 0) == 0
-    }
+    unpunished = (row for row in counting.values() if row.get("penalty", 0) == 0)
+    is_late = {row["student"] for row in unpunished if row.get("late")}
     late = list(dict.fromkeys(one.label for one in submitters if one.label in is_late))
     apart = [one.label for one in submitters if not one.platform and "/" in one.label]
     names = overview_names([(one.submitter, one.row["lab"]) for one in term])

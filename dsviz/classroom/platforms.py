@@ -190,9 +190,7 @@ def _blackboard(folder: Path, names: Sequence[str]) -> dict[str, Submitter]:
         username = stem.partition("_")[2] if stem.count("_") == 1 else stem
         people[stem] = Person("", (username.removeprefix(f"{title}_") if title else username,))
     users = {name: people[match[2]] for name, match in matches.items()}
-    times = {
-        name: "{}-{}-{} {}:{}:{}".format(*m[1][-19:].split("-")) for name, m in matches.items()
-    }
+    times = {n: "{}-{}-{} {}:{}:{}".format(*m[1][-19:].split("-")) for n, m in matches.items()}
     return {
         name: Submitter(one.ids[0], (one,), BLACKBOARD, one.ids[0], time=times[name])
         for name, one in users.items()

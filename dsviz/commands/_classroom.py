@@ -21,10 +21,7 @@ def add_classroom(commands: Any) -> None:
     )
     classroom.add_argument("folder", type=Path, metavar="DIR", help="a new or empty folder")
     classroom.add_argument(
-        "--syllabus",
-        choices=_SYLLABI,
-        default=_SYLLABI[0],
-        help="what course.toml lists (default: 12-weeks)",
+        "--syllabus", choices=_SYLLABI, default=_SYLLABI[0], help="what course.toml lists"
     )
     classroom.set_defaults(run=_classroom)
 

@@ -91,8 +91,8 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
         late, lines = lateness.late, lateness.remarks
         entries = [_by_the_term(one) if one.lab in term.due else one for one in entries]
     # A declaration may have changed since it was handed out.
-    for lab in sorted({one.lab for one in entries} - {""}):
-        if course:
+    if course:
+        for lab in sorted({one.lab for one in entries} - {""}):
             course.try_out(lab, thorough=False)
     choices = Choices(options.column, options.max_points, groups, options.overwrite)
     gradebook = roster and Gradebook(
@@ -171,11 +171,10 @@ def _require_own_folder(folders: Sequence[Path]) -> None:
     """A student could have put a secret or a course into the current folder."""
     for folder in folders:
         if Path.cwd().resolve().is_relative_to(class_folder(folder).resolve()):
+            other_way = "" if is_course_folder(Path()) else ", or name one with --secret"
             raise DsvizError(
                 f"the current folder is among the submissions, so its {SECRET} could be a "
-                "student's; run the command from your course folder"
-                + ", or name one with --secret"
-                * (not is_course_folder(Path()))
+                f"student's; run the command from your course folder{other_way}"
             )
 
 

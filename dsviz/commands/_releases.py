@@ -85,14 +85,11 @@ def record_solutions(commit: str) -> None:
     """Add its solutions to those that are no edit in a course folder."""
     from dsviz.classroom._edits import RELEASED, digest
 
-    lines = RELEASED.read_text(encoding="utf-8").splitlines()
-    known = {slug: set(digests) for slug, *digests in map(str.split, lines)}
-    for name in _git("ls-tree", "-r", "--name-only", commit, "solutions").decode().split():
-        if name.endswith(".ipynb"):
-            notebook = json.loads(_git("show", f"{commit}:{name}"))
-            known.setdefault(Path(name).stem, set()).add(digest(notebook))
-    text = "".join(f"{slug} {' '.join(sorted(known[slug]))}\n" for slug in sorted(known))
-    RELEASED.write_text(text, encoding="utf-8")
+    names = _git("ls-tree", "-r", "--name-only", commit, "solutions").decode().split()
+    found = {digest(json.loads(_git("show", f"{commit}:{n}"))) for n in names if ".ipynb" in n}
+    new = sorted(found.difference(RELEASED.read_text(encoding="utf-8").split()))
+    with RELEASED.open("a", encoding="utf-8") as file:
+        print(commit, *new, file=file)
 
 
 if __name__ == "__main__":

@@ -196,8 +196,9 @@ def _summary(lab: Lab, marks: list[Mark]) -> str:
     got, most = sum(mark.points for mark in marks), sum(mark.max for mark in marks)
     hidden = sum(one.points for one in lab.checks if not one.visible)
     text = (
-        f"{got} of {most} points from the visible checks. Another {hidden} come from hidden "
-        "checks.\nThose use different random seeds, so code that passes here can still fail them."
+        f"{got} of {most} points from the visible checks. "
+        + f"Another {hidden} come from hidden checks. " * bool(hidden)
+        + "\nGrading uses different random seeds, so code that passes here can still fail."
     )
     if any(mark.breach for mark in marks):
         text += "\nCode that breaks a rule cannot pass the lab, whatever other checks it passes."

@@ -54,10 +54,18 @@ class ClearLabSolutions(ClearSolutions):
             cell.source = "\n\n\n".join(EMPTY_CLASS.format(name) for name in names)
             return True
         blank = blanked(cell.source) if cell.cell_type == "code" else None
-        if blank is None:
-            return super()._replace_solution_region(cell, language)
-        cell.source = blank
-        return True
+        is_cut = blank is not None or super()._replace_solution_region(cell, language)
+        cell.source = blank or _definable(cell.source)
+        return is_cut
+
+
+def _definable(source: str) -> str:
+    """Return a cell whose classes can be defined, even if whole methods were cut out."""
+    lines = source.split("\n")
+    for node in (one.node for one in statements(source) if isinstance(one.node, ast.ClassDef)):
+        for one in (one for one in node.body if isinstance(one, ast.Raise)):
+            lines[one.lineno - 1] = " " * one.col_offset + "pass"
+    return "\n".join(lines)
 
 
 def blanked(source: str) -> str | None:

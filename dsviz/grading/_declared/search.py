@@ -56,16 +56,14 @@ class Rules:
         self.recovery = ceil(timing.patience + timing.until + timing.recovery)
         self._more_time = LONGER * ceil(timing.recovery + timing.longest)
         outlines = [declaration.outline(seed) for seed in range(CALM)]
-        self.allowed = Allowed(
-            declaration.kinds, {n: v for s in outlines for n, v in s.nodes.items()}
-        )
+        nodes = {name: node for one in outlines for name, node in one.nodes.items()}
+        self.allowed = Allowed(declaration.kinds, nodes)
         self._any_workload = [holds_for_any_workload(one) for one in outlines[0].checks]
         self.checks = {name: self._check(name, own) for name, own in measured["checks"].items()}
         self.progress = self._patient(lambda trace: self._progress(trace))
         slower = replace(timing, recovery=self.recovery)
-        derived = derived_search(
-            declaration.scenario, self.allowed, slower, all(self._any_workload)
-        )
+        adds_reads = all(self._any_workload)
+        derived = derived_search(declaration.scenario, self.allowed, slower, adds_reads)
         own = {"properties": (no_bugs, *self.checks.values()), "runs": measured["runs"]}
         self.search: Search = _Search(**vars(derived) | own)
 
@@ -87,7 +85,8 @@ class Rules:
             worst = max(found, key=lambda one: (one.status == "violated", bool(_doubt(one))))
             status = "undecided" if _doubt(worst) else worst.status
             sentence = _doubt(worst) or worst.sentence
-            return replace(worst, check=name, label="", status=status, sentence=sentence)
+            named = replace(worst, check=name, label="", status=status, sentence=sentence)
+            return _located(named, trace) if status == "violated" else named
 
         is_general = all(self._any_workload[position] for position in positions)
         return judge if is_general else self._patient(judge)
@@ -104,16 +103,25 @@ class Rules:
             for op, outcome in zip(operations.get(client, ()), outcomes, strict=False):
                 if outcome == "1" and op.status != "ok":
                     sentence = f"This operation has to succeed when nothing goes wrong: {op}."
-                    return Verdict(PROGRESS, "violated", sentence, op.call_ms, (), (op.id,))
+                    verdict = Verdict(PROGRESS, "violated", sentence, operations=(op.id,))
+                    return _located(verdict, trace)
         done = Counter(op.f for op in trace.history() if op.status == "ok")
         for kind in Counter(wanted["counts"]) - done:
             sentence = f"Only {done[kind]} of {wanted['counts'][kind]} {kind} operations succeeded."
-            return Verdict(PROGRESS, "violated", sentence)
+            return Verdict(PROGRESS, "violated", sentence, trace.duration)
         for verdict in (self.checks[name](trace) for name in wanted["decided"]):
             if verdict.status == "undecided":
                 sentence = f"The check “{verdict.check}” had nothing to judge. {verdict.sentence}"
-                return Verdict(PROGRESS, "violated", sentence)
+                return Verdict(PROGRESS, "violated", sentence, trace.duration)
         return Verdict(PROGRESS, "ok", "The operations succeeded.")
+
+
+def _located(verdict: Verdict, trace: Trace) -> Verdict:
+    """Fill in the time and the events of a violation, for the player and the feedback."""
+    ends = [op.return_ms or trace.duration for op in trace.history() if op.id in verdict.operations]
+    at = max(ends, default=trace.duration) if verdict.at is None else verdict.at
+    then = (one.seq for one in trace.select(since=at, until=at) if at < trace.duration)
+    return replace(verdict, at=at, events=verdict.events or tuple(then))
 
 
 def _doubt(verdict: Verdict) -> str:

@@ -66,6 +66,10 @@ class Reporter:
         run = f"seed {case.seed} in a run of step {step.number}, {case.name}" if step else str(case)
         named = partial(with_subject_named, lab, trace)
         faults = (*built_in_faults(case.scenario, verdict), *faults_in_words(trace))
+        # Then no one event is to blame, or the instructor's check does not say which.
+        is_vague = verdict.check == budgets.NAME or (
+            lab.is_declared and not (verdict.events or verdict.operations)
+        )
         report = Report(
             rule=rule.number if rule else None,
             title="a handler raised an exception"
@@ -74,7 +78,7 @@ class Reporter:
             violation=named(as_sentence(violation, trace)),
             run=run,
             faults=tuple(map(named, faults)),
-            events=() if verdict.check == budgets.NAME else events,  # no one event is to blame
+            events=() if is_vague else events,
             cause=cause,
             hint=hint,
             origin=named(_in_the_labs_terms(lab, origin.sentence)),

@@ -60,14 +60,6 @@ class GivenCell:
         """The given classes and functions that the student has changed."""
         return sorted(one.defines for one in self._edited if one.defines)
 
-    @property
-    def corrections(self) -> list[Statement]:
-        """Today's statements that an old cell lacks, unless the student has changed their names."""
-        there = set(map(fingerprint, self._current))
-        own = {name for one in self._edited for name in one.binds}
-        new = (one for one in self._today if fingerprint(one) not in there)
-        return [one for one in new if own.isdisjoint(one.binds)] if self._old else []
-
     def updated(self) -> str:
         """Return the cell with today's given code in place of the old."""
         if not self._old:

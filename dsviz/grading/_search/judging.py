@@ -83,7 +83,7 @@ def with_shared_search(
         waived = tuple(mark.name for mark in marks if not mark.holds)
         searches = (replace(one, waived=waived) if waived else one for one in lab._searches)
         found = search(replace(lab, _searches=tuple(searches)), check)
-        hit = [found.verdict.check] if found.verdict and found.verdict.check in left else left
+        hit = {getattr(found.verdict, "check", "")}.intersection(left) or left
         for place, mark in enumerate(marks):
             if mark.name in hit:
                 points = mark.max * found.holds

@@ -246,7 +246,8 @@ def _player(
     if not classes or not all(mark.holds for mark in marks):
         return None
     check = practice._chosen(lab, step)[0]
-    return player_of(lab, next(lab.cases(check, classes, hidden=False)), check.properties)
+    shown = lab._searches[0].properties if lab.is_declared else check.properties
+    return player_of(lab, next(lab.cases(check, classes, hidden=False)), shown)
 
 
 def diagnosis(lab: Lab, code: dict[str, str], failure: Failure) -> Callable[[], Diagnosis] | None:
