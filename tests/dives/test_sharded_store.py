@@ -3,22 +3,50 @@
 from collections import Counter
 from itertools import combinations
 from types import SimpleNamespace
+from typing import Any
 
 import pytest
 from formulas.load_balancing import time_in_system
 from lesson_engines_support import EngineTests
 
+from dsviz.check.measures import latencies
 from dsviz.check.random_search.explore import hunt
 from dsviz.dives.sharded_store import hunts, runs
 from dsviz.dives.sharded_store.placement import REGIONS, links, place, region, without_majority
 from dsviz.dives.sharded_store.promises import broken, too_few, too_many
-from dsviz.sim.faults import Partition, PowerLoss, Restart
+from dsviz.dives.sharded_store.runs import SHARDS, A, B, C, elections, store
+from dsviz.sim.faults import Crash, Partition, PowerLoss, Restart
+from dsviz.sim.scenario import Scenario
+from dsviz.trace import Trace
 from dsviz.trace._history import History, Operation
 
 SERVERS = tuple(server for name in REGIONS for server in region(name))
 
 
 # Where replicas stand ---------------------------------------------------------------------------
+
+
+def region_gone(**replica: Any) -> Scenario:
+    """Return a run in which region a, which leads s1, is gone for good."""
+    gone = [Crash(one, at=2000) for one in A]
+    return store("region a is gone", gone, 4000, keys=("x",), rest=4000, **replica)
+
+
+def taken_over(trace: Trace) -> str:
+    """Return how long it took until all went on, and how often servers voted, as a sentence."""
+    slowest = max(latencies(trace, "add"))
+    return f"Max latency: {slowest:,.0f} ms. Elections: {elections(trace)[-1][1]:.0f}."
+
+
+def taken(trace: Trace, shard: str) -> float:
+    """Return when a shard was led by somebody else for the first time."""
+    servers = (one for one in A + B + C if one != SHARDS[shard][0])
+    return min(at for one in servers for at, led in trace.shown(one, "leads") if shard in led)
+
+
+def first_wrong(trace: Trace) -> float:
+    """Return when the first promise was broken."""
+    return min(at for times in broken(trace).values() for at in times)
 
 
 def test_each_server_has_ten_replicas_and_each_region_some_of_every_shard():
@@ -115,8 +143,8 @@ def test_only_the_whole_store_survives_the_hunt(name):
     ],
 )
 def test_what_one_finds_who_changes_the_timeout(timeout, lease, told):
-    changed = runs.region_gone(election_timeout=timeout, lease=lease)
-    assert runs.taken_over(changed.run(1)) == told
+    changed = region_gone(election_timeout=timeout, lease=lease)
+    assert taken_over(changed.run(1)) == told
 
 
 def test_a_lease_must_be_shorter_than_the_timeout():
@@ -184,8 +212,8 @@ def test_the_game_day_goes_alike_whoever_wins_elections():
 
 def test_what_the_players_show_first():
     run = runs.game_day().run(1)
-    assert 3600 < runs.taken(run, "s1") < 4300
-    assert 23_100 < runs.first_wrong(run) < 24_000  # others lead, and b1 believes in its lease
+    assert 3600 < taken(run, "s1") < 4300
+    assert 23_100 < first_wrong(run) < 24_000  # others lead, and b1 believes in its lease
 
 
 def test_what_the_same_day_costs_without_a_rule():

@@ -1,6 +1,7 @@
 """What the notebooks of deep dive E say about the code on their pages."""
 
 import pytest
+from dives.test_sharded_store import first_wrong
 from game_day_support import INCIDENTS, check_the_player
 from lesson_code_support import lesson_code
 
@@ -110,7 +111,7 @@ def test_who_leads_on_the_game_day_and_who_reads_stale_values():
     assert [shown_at(run, name, "leads", 23_250) for name in ("a2", "c1")] == ["", ""]
     stale = too_few(run)
     assert {read.process for read in stale} == {"ub"}
-    assert max(read.return_ms for read in stale) - runs.first_wrong(run) == 1000
+    assert max(read.return_ms for read in stale) - first_wrong(run) == 1000
 
 
 @pytest.mark.parametrize("incident", INCIDENTS)

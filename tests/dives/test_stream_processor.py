@@ -1,15 +1,50 @@
 """Deep dive D: each number that its notebooks show, at their seed and over others."""
 
+from statistics import fmean
+
 import pytest
 from lesson_engines_support import EngineTests
 
 from dsviz.check.random_search.explore import hunt
+from dsviz.concepts.event_sourcing.checks import SENT
 from dsviz.dives.stream_processor import hunts, runs
 from dsviz.dives.stream_processor.job import Job
 from dsviz.dives.stream_processor.nodes import Results, Worker
-from dsviz.sim.faults import Crash, Cut
+from dsviz.dives.stream_processor.runs import job, waits
+from dsviz.sim.faults import Crash, Cut, Restart
+from dsviz.trace import Trace
 
 RATE = 0.05  # payments a ms
+
+
+def read_again(trace: Trace) -> int:
+    """Return how many payments were dealt out more than once."""
+    dealt = [
+        (row.data.src, row.data.offset)
+        for row in trace
+        if row.what in SENT and row.data.kind == "payment"
+    ]
+    return len(dealt) - len({*dealt})
+
+
+def intervals(every: float) -> tuple[float, float]:
+    """Return (ms until a result is seen, payments read again after a crash), on average.
+
+    `every` is the time between two checkpoints. The crashes are spread over one such time.
+    """
+    calm = job("calm", until=6000, rest=every + 500, ctl=Job(every=every)).run(seed=1)
+    moments = [2 * every + 100 + every * place / 10 for place in range(10)]
+    crashes = (
+        job(
+            "crash",
+            [Crash("ctl", at), Restart("ctl", at + 10)],
+            at + 200,
+            100,
+            ctl=Job(every=every),
+        )
+        for at in moments
+    )
+    return waits(calm), fmean(read_again(one.run(seed=1)) for one in crashes)
 
 
 def count(scenario, promise, seed=1):
@@ -49,7 +84,7 @@ def test_results_are_doubled_that_came_since_the_checkpoint(at):
 )
 def test_half_of_the_time_between_checkpoints_is_the_price(every, wait, again):
     """A result waits for its checkpoint, and after a crash what came since is read again."""
-    found = runs.intervals(every)
+    found = intervals(every)
     assert tuple(map(round, found)) == (wait, again)
     assert 0 < found[0] - every / 2 < 70
     assert 0 < found[1] - RATE * every / 2 < 6

@@ -184,16 +184,6 @@ def conversation(kind: type[Peer]) -> Scenario:
     return Scenario("a conversation", cluster, 1000, Network(5.0), checks=(writes_follow_reads,))
 
 
-def write_then_read(kind: type[Peer]) -> Scenario:
-    """Return a run in which Alice writes at a and reads at c."""
-    work = (Op("write", "x", "hello", "a", 100), Op("read", "x", to="c", at=160))
-    cluster: dict[str, Node] = {"Alice": SessionClient(operations=work)}
-    cluster |= dict.fromkeys(SITES, kind())
-    return _named(
-        Scenario("write, then read", cluster, 900, Network(5.0), checks=(read_your_writes,))
-    )
-
-
 def _both_changes_survive(trace: Trace) -> Verdict:
     """Check that Bob ends up with what he added, and without the removed bread."""
     name = "both changes survive"

@@ -188,12 +188,6 @@ def _load(database: Node, times: Sequence[float], stop: Fault, sync_ms: float = 
     return Scenario("Under load", nodes, stop.at + 150, Network(0), faults, (), sync_ms).run(0)
 
 
-def stopped_under_load(database: Node, power_loss: bool) -> Trace:
-    """Run 1,000 transfers per second, and stop the database at 1,500 ms."""
-    stop = PowerLoss(("db",), at=1500) if power_loss else Crash("db", at=1500)
-    return _load(database, [ms + 0.5 for ms in range(int(_LOAD_BEGINS), 1500)], stop)
-
-
 def random_load(database: Node, rate: float, sync_ms: float = 5) -> Trace:
     """Run 1,000 transfers at random times, `rate` per second, and then cut the power."""
     random = Random(0)

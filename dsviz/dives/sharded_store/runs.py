@@ -127,18 +127,6 @@ def crowded(servers: int) -> float:
     return fmean(took(run))
 
 
-def region_gone(**replica: Any) -> Scenario:
-    """Return a run in which region a, which leads s1, is gone for good."""
-    gone = [Crash(one, at=2000) for one in A]
-    return store("region a is gone", gone, 4000, keys=("x",), rest=4000, **replica)
-
-
-def taken_over(trace: Trace) -> str:
-    """Return how long it took until all went on, and how often servers voted, as a sentence."""
-    slowest = max(latencies(trace, "add"))
-    return f"Max latency: {slowest:,.0f} ms. Elections: {elections(trace)[-1][1]:.0f}."
-
-
 # The game day -----------------------------------------------------------------------------------
 
 
@@ -260,14 +248,3 @@ def cost(trace: Trace, incident: str) -> str:
     voted = sum(since <= at < until for at, _ in elections(trace)[1:])
     waited = ", ".join(f"{shard} {ms:,.0f} ms" for shard, ms in slowest.items())
     return f"Incorrect reads: {wrong}. Max latency: {waited}. Elections: {voted}."
-
-
-def taken(trace: Trace, shard: str) -> float:
-    """Return when a shard was led by somebody else for the first time."""
-    servers = (one for one in A + B + C if one != SHARDS[shard][0])
-    return min(at for one in servers for at, led in trace.shown(one, "leads") if shard in led)
-
-
-def first_wrong(trace: Trace) -> float:
-    """Return when the first promise was broken."""
-    return min(at for times in broken(trace).values() for at in times)

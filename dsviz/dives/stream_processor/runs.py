@@ -197,40 +197,10 @@ def deaf_log(asks: bool = True) -> Scenario:
     return job("results get lost", [Cut("w1", "out", 1200, 200)], worker=Worker(asks=asks))
 
 
-def read_again(trace: Trace) -> int:
-    """Return how many payments were dealt out more than once."""
-    dealt = [
-        (row.data.src, row.data.offset)
-        for row in trace
-        if row.what in SENT and row.data.kind == "payment"
-    ]
-    return len(dealt) - len({*dealt})
-
-
 def waits(trace: Trace) -> float:
     """Return how long a payment waited for its result on average, in ms."""
     done = (op for op in trace.history() if op.status == "ok")
     return fmean((op.return_ms or 0.0) - (op.call_ms or 0.0) for op in done)
-
-
-def intervals(every: float) -> tuple[float, float]:
-    """Return (ms until a result is seen, payments read again after a crash), on average.
-
-    `every` is the time between two checkpoints. The crashes are spread over one such time.
-    """
-    calm = job("calm", until=6000, rest=every + 500, ctl=Job(every=every)).run(seed=1)
-    moments = [2 * every + 100 + every * place / 10 for place in range(10)]
-    crashes = (
-        job(
-            "crash",
-            [Crash("ctl", at), Restart("ctl", at + 10)],
-            at + 200,
-            100,
-            ctl=Job(every=every),
-        )
-        for at in moments
-    )
-    return waits(calm), fmean(read_again(one.run(seed=1)) for one in crashes)
 
 
 # The game day -----------------------------------------------------------------------------------

@@ -7,14 +7,30 @@ from formulas import eventual_consistency as formulas
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
 from dsviz import Client, Op, sweep
+from dsviz.check.sessions import read_your_writes
 from dsviz.concepts._targets import targets
 from dsviz.concepts.eventual_consistency import checks, demos, stops
+from dsviz.concepts.eventual_consistency.cluster import SITES, Peer, SessionClient
+from dsviz.concepts.eventual_consistency.demos import _named
 from dsviz.draw.data import sections_at
 from dsviz.errors import DsvizError
 from dsviz.narration import _locate
 from dsviz.sim.faults import Crash, Restart
+from dsviz.sim.network import Network
+from dsviz.sim.node import Node
+from dsviz.sim.scenario import Scenario
 
 SLUG = "07-eventual-consistency"
+
+
+def write_then_read(kind: type[Peer]) -> Scenario:
+    """Return a run in which Alice writes at a and reads at c."""
+    work = (Op("write", "x", "hello", "a", 100), Op("read", "x", to="c", at=160))
+    cluster: dict[str, Node] = {"Alice": SessionClient(operations=work)}
+    cluster |= dict.fromkeys(SITES, kind())
+    return _named(
+        Scenario("write, then read", cluster, 900, Network(5.0), checks=(read_your_writes,))
+    )
 
 
 @pytest.fixture(scope="module")
@@ -144,8 +160,7 @@ def test_a_token_gives_read_your_writes(code, run):
     assert [op.status for op in trace.history()] == ["ok"] * 200
     assert not checks.missed(trace)
     stale, fresh = (
-        demos.write_then_read(kind).run(1).history()[-1]
-        for kind in (code.Replica, code.SessionReplica)
+        write_then_read(kind).run(1).history()[-1] for kind in (code.Replica, code.SessionReplica)
     )
     assert (stale.result, fresh.result) == (None, "hello")
     assert stale.return_ms < fresh.return_ms

@@ -5,6 +5,7 @@ from formulas import write_ahead_log as formulas
 from lesson_code_support import EditTests, lesson_code, run_cell, solved
 
 from dsviz.concepts.write_ahead_log import audit, demos, stops
+from dsviz.concepts.write_ahead_log.demos import _LOAD_BEGINS, _load
 from dsviz.concepts.write_ahead_log.format import (
     PAGE,
     Page,
@@ -14,11 +15,20 @@ from dsviz.concepts.write_ahead_log.format import (
 )
 from dsviz.draw.data import sections_at
 from dsviz.narration import Stop, _locate
+from dsviz.sim.faults import Crash, PowerLoss
+from dsviz.sim.node import Node
+from dsviz.trace import Trace
 
 SLUG = "18-write-ahead-log"
 AB, BC, CA = "A→B 30", "B→C 20", "C→A 5"
 OLD = "100 @0"
 INTACT = "acknowledged transfers lost: 0, total balance: 300"
+
+
+def stopped_under_load(database: Node, power_loss: bool) -> Trace:
+    """Run 1,000 transfers per second, and stop the database at 1,500 ms."""
+    stop = PowerLoss(("db",), at=1500) if power_loss else Crash("db", at=1500)
+    return _load(database, [ms + 0.5 for ms in range(int(_LOAD_BEGINS), 1500)], stop)
 
 
 @pytest.fixture(scope="module")
@@ -151,8 +161,8 @@ def test_the_original_order_finishes_the_same_half_written_transfer(code):
 
 
 def test_a_kill_loses_nothing_and_a_power_loss_500(code):
-    killed = demos.stopped_under_load(code.AsyncDatabase(), power_loss=False)
-    unplugged = demos.stopped_under_load(code.AsyncDatabase(), power_loss=True)
+    killed = stopped_under_load(code.AsyncDatabase(), power_loss=False)
+    unplugged = stopped_under_load(code.AsyncDatabase(), power_loss=True)
     assert (demos.missing(killed), demos.missing(unplugged)) == (0, 500)
     assert demos.total(unplugged) == 300
     assert audit.recovers_a_prefix(unplugged).ok

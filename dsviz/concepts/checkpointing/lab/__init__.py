@@ -12,8 +12,7 @@ from dsviz.concepts.checkpointing.lab._properties import RULES
 from dsviz.concepts.checkpointing.lab._search import SEARCHES
 from dsviz.concepts.checkpointing.lab._situations import DARK, EXACT, HIDDEN, LATE
 from dsviz.concepts.checkpointing.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "02-checkpointing",

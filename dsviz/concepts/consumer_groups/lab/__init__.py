@@ -13,8 +13,7 @@ from dsviz.concepts.consumer_groups.lab._properties import RULES
 from dsviz.concepts.consumer_groups.lab._search import SEARCHES
 from dsviz.concepts.consumer_groups.lab._step_properties import STEP_RULES
 from dsviz.concepts.consumer_groups.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 from dsviz.grading.lab import Questions
 
 NUMBERS = Questions(

@@ -14,8 +14,7 @@ from dsviz.concepts.database_sharding.lab._search import SEARCHES
 from dsviz.concepts.database_sharding.lab._situations import GRADED, HIDDEN
 from dsviz.concepts.database_sharding.lab._steps import CHECKS
 from dsviz.content._wording import feedback_text
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 from dsviz.grading.lab import Hint
 
 _TEXT = feedback_text(__file__)

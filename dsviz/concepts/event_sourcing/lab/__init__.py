@@ -10,8 +10,7 @@ from dsviz.concepts.event_sourcing.lab._properties import RULES
 from dsviz.concepts.event_sourcing.lab._search import SEARCHES
 from dsviz.concepts.event_sourcing.lab._situations import GRADED, HIDDEN
 from dsviz.concepts.event_sourcing.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "09-event-sourcing",

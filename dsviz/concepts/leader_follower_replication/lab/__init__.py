@@ -10,8 +10,7 @@ from dsviz.concepts.leader_follower_replication.lab._properties import RULES
 from dsviz.concepts.leader_follower_replication.lab._search import SEARCHES
 from dsviz.concepts.leader_follower_replication.lab._situations import AGREES, HIDDEN, STAYS
 from dsviz.concepts.leader_follower_replication.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "08-leader-follower-replication",

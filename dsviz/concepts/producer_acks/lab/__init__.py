@@ -12,8 +12,7 @@ from dsviz.concepts.producer_acks.lab._search import SEARCHES
 from dsviz.concepts.producer_acks.lab._situations import GOES_ON, HIDDEN, KEPT, ONCE, SAFE
 from dsviz.concepts.producer_acks.lab._step_properties import STEP_RULES
 from dsviz.concepts.producer_acks.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "12-producer-acks",

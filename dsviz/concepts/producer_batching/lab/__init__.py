@@ -10,8 +10,7 @@ from dsviz.concepts.producer_batching.lab._demo import BENCHMARK, DEMO
 from dsviz.concepts.producer_batching.lab._search import SEARCHES
 from dsviz.concepts.producer_batching.lab._situations import GRADED, HIDDEN, RULES
 from dsviz.concepts.producer_batching.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "13-producer-batching",

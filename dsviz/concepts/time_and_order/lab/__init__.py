@@ -11,8 +11,7 @@ from dsviz.concepts.time_and_order.lab._properties import RULES
 from dsviz.concepts.time_and_order.lab._search import SEARCHES
 from dsviz.concepts.time_and_order.lab._situations import GRADED, HIDDEN
 from dsviz.concepts.time_and_order.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "21-time-and-order",

@@ -12,8 +12,7 @@ from dsviz.concepts.topic_partitioning.lab._properties import RULES
 from dsviz.concepts.topic_partitioning.lab._search import SEARCHES
 from dsviz.concepts.topic_partitioning.lab._situations import GRADED, HIDDEN
 from dsviz.concepts.topic_partitioning.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "14-topic-partitioning",

@@ -15,8 +15,7 @@ from dsviz.concepts.write_ahead_log.lab._search import SEARCHES
 from dsviz.concepts.write_ahead_log.lab._situations import GRADED
 from dsviz.concepts.write_ahead_log.lab._step_properties import STEP_RULES
 from dsviz.concepts.write_ahead_log.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 from dsviz.grading.lab import Questions
 
 NUMBERS = Questions(

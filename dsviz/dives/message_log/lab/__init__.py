@@ -7,8 +7,7 @@ from dsviz.dives.message_log.lab._properties import RULES
 from dsviz.dives.message_log.lab._search import SEARCHES
 from dsviz.dives.message_log.lab._situations import GRADED, HIDDEN
 from dsviz.dives.message_log.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "A-message-log",

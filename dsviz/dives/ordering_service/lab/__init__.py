@@ -11,8 +11,7 @@ from dsviz.dives.ordering_service.lab._properties import RULES
 from dsviz.dives.ordering_service.lab._search import SEARCHES
 from dsviz.dives.ordering_service.lab._situations import GRADED, HIDDEN
 from dsviz.dives.ordering_service.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "C-ordering-service",

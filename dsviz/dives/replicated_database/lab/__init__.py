@@ -8,8 +8,7 @@ from dsviz.dives.replicated_database.lab._properties import RULES
 from dsviz.dives.replicated_database.lab._search import SEARCHES
 from dsviz.dives.replicated_database.lab._situations import FRESH, HIDDEN, SAFE
 from dsviz.dives.replicated_database.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "B-replicated-database",

@@ -8,8 +8,7 @@ from dsviz.dives.your_own_etcd.lab._properties import RULES
 from dsviz.dives.your_own_etcd.lab._search import SEARCHES
 from dsviz.dives.your_own_etcd.lab._situations import GRADED, HIDDEN
 from dsviz.dives.your_own_etcd.lab._steps import CHECKS
-from dsviz.grading.kit import stepwise_lab
-from dsviz.grading.kit._questions import read_questions
+from dsviz.grading.kit import read_questions, stepwise_lab
 
 LAB = stepwise_lab(
     "F-your-own-etcd",
