@@ -180,6 +180,7 @@ EXTENDED = (
     "tests/browser/test_adversary.py::test_a_schedule_is_found_scored_and_shared",
     "tests/browser/test_lab.py::test_a_learner_sees_three_different_results_and_opens_the_hints",
     "tests/browser/test_on_call.py::test_an_incident_in_jupyterlab",
+    "tests/browser/test_own_lab.py",
     "tests/browser/test_missions.py",
     "tests/browser/test_phases.py",
     "tests/browser/test_what_if.py",

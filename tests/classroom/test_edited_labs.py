@@ -171,7 +171,7 @@ def test_every_untouched_lab_is_ours_and_every_question_is_guarded(course):
 
 def test_an_untouched_lab_of_an_earlier_release_is_no_edit(course):
     slug = "00-your-first-node"
-    shutil.copy(ROOT / "tests/released/solution-00-75bfdb57.ipynb", source(course, slug))
+    shutil.copy(ROOT / "tests/released/solution-00-75bfdb57.json", source(course, slug))
     assert Course(course).handout(slug) is None
     scale(course, slug, 3)
     assert Course(course).lab(slug).worth == 30

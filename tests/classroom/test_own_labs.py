@@ -7,13 +7,16 @@ from pathlib import Path
 import nbformat
 import pytest
 from classroom.test_students import put
-from labtools import ROOT
+from labtools import RELEASED, ROOT
 from own_course import NO_SYNC, OWN, STORE, edit, new_course, rewrite, source, with_store
 
-from dsviz.classroom._folder import Course, CourseError
+from dsviz import Node
+from dsviz.classroom._folder import Course, CourseError, course_in
 from dsviz.commands.cli import main
 from dsviz.grading._declared.labs import program_of
 from dsviz.grading._declared.search import PROGRESS
+from dsviz.grading.run import run_check
+from dsviz.lesson._lab._grade import grade_of
 
 DECLARATION = 'declare_lab(cluster, points={"linearizable": 8, "never refuses": 2})'
 
@@ -56,6 +59,36 @@ def test_another_right_design_gets_every_point_and_the_search_finds_a_bug(course
     assert "power" in json.dumps(result)
 
 
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("self.disk.sync()\n\n", "pass\n\n"),
+        (
+            'disk.sync()\n        self.reply(msg, "ok")',
+            'reply(msg, "ok")\n        self.disk.sync()',
+        ),
+    ],
+)
+def test_a_bug_that_only_the_search_finds_costs_its_own_check(course, grade, old, new):
+    text = with_store(course, STORE.replace(old, new))
+    lab, classes = Course(course).lab(OWN), {"Node": Node}
+    exec(STORE.replace(old, new), classes)
+    assert run_check(lab, lab.checks[0], {"Store": classes["Store"]}, hidden=False).holds
+    assert points(grade(text)) == {"linearizable": 0, "never refuses": 2}
+
+
+@pytest.mark.parametrize(
+    ("place", "is_listed"),
+    [(", at=op.return_ms", True), (", operations=(op.id,)", True), ("", False)],
+)
+def test_feedback_lists_handlers_only_if_it_knows_the_moment(course, grade, place, is_listed):
+    rewrite(course, OWN, ", at=op.return_ms", place)
+    code = STORE.replace("def on_start(self):", "def on_start(self):\n        self.at = self.now")
+    code = code.replace('msg, "ok", value', 'msg, "fail" if self.at else "ok", value')
+    events = grade(with_store(course, code))["checks"][1]["report"]["events"]
+    assert any("sent “fail”" in event for event in events) == bool(events) == is_listed
+
+
 def test_one_search_finds_the_violations_of_both_checks(course, grade):
     refuses = NO_SYNC.replace(
         "    def on_read(self, msg):\n",
@@ -77,6 +110,7 @@ def test_doing_nothing_earns_nothing(course, grade, instead):
     result = grade(with_store(course, STORE.replace('self.reply(msg, "ok")', instead)))
     assert result["points"] == 0
     assert PROGRESS in json.dumps(result)
+    assert "Store.on_write" in result["checks"][0]["report"]["events"][-1]
 
 
 def test_a_submission_cannot_change_its_test(course, grade):
@@ -141,7 +175,7 @@ def test_a_course_among_the_submissions_is_never_run(course, capsys):
     ("old", "new", "said"),
     [
         ("self.disk.sync()\n        self.reply", "self.reply", "the solution does not pass"),
-        ("### ", "# ", "no solution cell defines the class Store"),
+        (" SOLUTION", " HERE", "no solution cell defines the class Store"),
         ("self.data.get(", "self.date.get(", "the solution fails without faults"),
         ('self.reply(msg, "ok"', 'self.reply(msg, "fail"', "no operation succeeds"),
         (DECLARATION, "", "0 calls of declare_lab"),
@@ -172,6 +206,33 @@ def test_a_solution_that_is_only_partly_marked_is_found(course):
 
     edit(course, OWN, change)
     assert "still contains the solution" in refusal(course)
+
+
+def test_whole_methods_can_be_the_solution(course):
+    def change(notebook, _):
+        head, body = STORE.split("\n", 1)
+        notebook.cells[2].source = f"{head}\n    ### BEGIN SOLUTION\n{body}    ### END SOLUTION"
+
+    edit(course, OWN, change)
+    Course(course).try_out(OWN, thorough=False)
+    stub = Course(course).handout(OWN).cells[2].source
+    assert stub == "class Store(Node):\n    # YOUR CODE HERE\n    pass"
+
+
+def test_a_stored_course_and_its_handout_still_work(course, grade):
+    put(course, {
+        "course.toml": (RELEASED / "course-1.toml").read_bytes(),
+        source(course, OWN): (RELEASED / "own-lab-1.json").read_bytes(),
+    })  # fmt: skip
+    assert Course(course).term.extensions["ada@example.edu"]["03-failover"].day == 4
+    handout = (RELEASED / "own-lab-handout-1.json").read_text("utf-8")
+    assert grade(handout)["points"] == 2
+    assert grade_of(Path("work.ipynb"), lambda *_: None).title.startswith("work.ipynb: 2 of 10")
+    cells = (cell for cell in json.loads(handout)["cells"] if cell["cell_type"] == "code")
+    names = {}
+    with course_in(Path("nowhere")):
+        exec("\n".join(cell["source"] for cell in [*cells][:4]), names)
+    assert names["lab"].name == OWN
 
 
 def test_the_students_version_has_no_solution_and_no_output(course):
