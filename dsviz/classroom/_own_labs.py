@@ -12,6 +12,7 @@ import nbformat
 from nbformat.v4 import new_code_cell, new_markdown_cell
 
 from dsviz._cells.magics import python_of
+from dsviz._cells.side_effects import with_side_effects
 from dsviz._cells.statements import Statement, needed, statements
 from dsviz._prose import counted
 from dsviz.classroom._edits import Notebook, points_in
@@ -27,6 +28,7 @@ from dsviz.grading.release import cut
 from dsviz.grading.source import compiled, executed, first_error
 from dsviz.grading.submission import submitted
 
+_MARKER = re.compile(r"(?im)^ *#+ *((BEGIN|END) *SOL.*|[A-Z]+ (?-i:SOLUTION) *$)")
 _HIDDEN = {"jupyter": {"source_hidden": True}, "tags": ["hide-input"]}
 _GRADING = """\
 ## How this lab is graded
@@ -55,7 +57,10 @@ def completed(slug: str, notebook: Notebook) -> Custom:
     This runs the declaration and the solution. Raises DsvizError, and what their code raises.
     """
     _mark_cells(notebook)
-    program = program_of(cut(notebook))
+    handout = cut(notebook)
+    if left := _MARKER.search("\n".join(cell.source for cell in handout.cells)):
+        raise DsvizError(f"the marker {left[0].strip()!r} is misspelled, or lacks its partner")
+    program = program_of(handout)
     _require_no_solution(notebook, program)
     declaration = declared_by(program)
     answers = [cell for cell in notebook.cells if is_answer(cell)]
@@ -82,7 +87,7 @@ def completed(slug: str, notebook: Notebook) -> Custom:
     notebook.cells += _ending(slug, declaration.points, found, Rules(declaration, found))
     course = {"version": VERSION, "measured": found}
     notebook.metadata.dsviz = nbformat.from_dict({"lab": slug, "course": course})
-    return Custom({}, program, found, solution.cells, submitted(cut(notebook), outline).cells)
+    return Custom({}, program, found, solution.cells, submitted(handout, outline).cells)
 
 
 def _parts(cell: Any) -> list[Statement]:
@@ -130,7 +135,7 @@ def _is_declaration(node: ast.stmt) -> bool:
 
 def _require_no_solution(notebook: Notebook, program: Mapping[str, str]) -> None:
     """A check might use a name of the solution only once it has found a violation."""
-    parts = [one for source in program.values() for one in statements(source)]
+    parts = with_side_effects([one for source in program.values() for one in statements(source)])
     undefined = needed([VARIABLE], parts)[1].difference(*(one.binds for one in parts))
     answers = (one for cell in notebook.cells if is_answer(cell) for one in _parts(cell))
     if used := undefined & {name for one in answers for name in one.binds}:

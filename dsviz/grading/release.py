@@ -74,7 +74,7 @@ def blanked(source: str) -> str | None:
     None when the cell's solution is anything but one dictionary of literals with a name.
     """
     region = REGION.search(source)
-    if region is None:
+    if region is None or source.count("BEGIN SOLUTION") > 1:
         return None
     found = [one.node for one in statements(region[1])]
     if len(found) != 1 or not isinstance(found[0], ast.Assign):

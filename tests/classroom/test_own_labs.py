@@ -20,6 +20,10 @@ from dsviz.lesson._lab._grade import grade_of
 
 DECLARATION = 'declare_lab(cluster, points={"linearizable": 8, "never refuses": 2})'
 
+REFUSES_LATER = STORE.replace(
+    "def on_start(self):", "def on_start(self):\n        self.at = self.now"
+).replace('msg, "ok", value', 'msg, "fail" if self.at else "ok", value')
+
 
 @pytest.fixture
 def course(tmp_path, monkeypatch):
@@ -83,9 +87,7 @@ def test_a_bug_that_only_the_search_finds_costs_its_own_check(course, grade, old
 )
 def test_feedback_lists_handlers_only_if_it_knows_the_moment(course, grade, place, is_listed):
     rewrite(course, OWN, ", at=op.return_ms", place)
-    code = STORE.replace("def on_start(self):", "def on_start(self):\n        self.at = self.now")
-    code = code.replace('msg, "ok", value', 'msg, "fail" if self.at else "ok", value')
-    events = grade(with_store(course, code))["checks"][1]["report"]["events"]
+    events = grade(with_store(course, REFUSES_LATER))["checks"][1]["report"]["events"]
     assert any("sent “fail”" in event for event in events) == bool(events) == is_listed
 
 
@@ -141,6 +143,39 @@ def test_a_scenario_may_have_a_seed_its_own_faults_and_our_building_blocks(cours
     assert grade(with_store(course, NO_SYNC))["points"] == 2
 
 
+@pytest.mark.parametrize(
+    "more", ['Network(5), [Crash("db", at=50), Restart("db", at=60)]', "Network(5, loss=0.02)"]
+)
+def test_a_slower_design_need_not_escape_the_scenarios_own_faults(course, grade, more):
+    rewrite(course, OWN, "import Client,", "import Client, Crash, Restart,")
+    rewrite(course, OWN, "Network(5)", more)
+    later = 'self.set_timer("ack", 10, to=msg)\n\n    def on_timer_ack(self, to):\n        '
+    slower = STORE.replace('self.reply(msg, "ok")', f'{later}self.reply(to, "ok")')
+    assert grade(with_store(course, slower))["points"] == 10
+    assert grade(with_store(course, STORE.replace('msg, "ok")', 'msg, "no")')))["points"] == 0
+
+
+def test_the_declaration_keeps_the_calls_that_build_its_workload(course, grade):
+    adding = 'WORK = []\ndef add(key):\n    WORK.append(Op("write", key, 1, to="db"))\nadd("x")\n'
+    rewrite(course, OWN, "def never", f"{adding}def never")
+    rewrite(course, OWN, "operations=writes", "operations=WORK")
+    assert grade(with_store(course, NO_SYNC))["points"] == 2
+
+
+@pytest.mark.parametrize(
+    ("instead", "expected"),
+    [
+        ('"failed", "No."', (0, True)),
+        ('"violated", 1 / 0', (0, True)),
+        ('"violated", op', (6, None)),
+    ],
+)
+def test_a_mistake_in_a_check_never_becomes_a_final_grade(course, grade, instead, expected):
+    rewrite(course, OWN, '"violated", f"{op}."', instead)
+    result = grade(with_store(course, REFUSES_LATER))
+    assert (result["points"], result.get("needs_review")) == expected
+
+
 def test_a_notebook_is_not_graded_without_its_course(course, tmp_path, monkeypatch, capsys):
     put(tmp_path, {"elsewhere/in/ada/store.ipynb": with_store(course, STORE)})
     monkeypatch.chdir(tmp_path / "elsewhere")
@@ -178,6 +213,10 @@ def test_a_course_among_the_submissions_is_never_run(course, capsys):
         (" SOLUTION", " HERE", "no solution cell defines the class Store"),
         ("self.data.get(", "self.date.get(", "the solution fails without faults"),
         ('self.reply(msg, "ok"', 'self.reply(msg, "fail"', "no operation succeeds"),
+        ("def never", "### BEGIN SOLUTON\n### END SOLUTION\ndef never", "is misspelled"),
+        ("def never", "# begin solution\ndef never", "is misspelled"),
+        ('("x", 15)', '("x", __import__("random").random())', "do not repeat"),
+        ('"ok", "No request', '"fine", "No request', "the status 'fine'"),
         (DECLARATION, "", "0 calls of declare_lab"),
         (DECLARATION, f"{DECLARATION}\n{DECLARATION}", "2 calls of declare_lab"),
         ('"linearizable": 8', '"linear": 8', "the scenario's checks are 'linearizable'"),
@@ -206,6 +245,12 @@ def test_a_solution_that_is_only_partly_marked_is_found(course):
 
     edit(course, OWN, change)
     assert "still contains the solution" in refusal(course)
+
+
+def test_a_dictionary_in_the_solution_does_not_keep_the_rest_uncut(course):
+    first = '### BEGIN SOLUTION\nFILES = {"main": "data"}\n### END SOLUTION\n'
+    rewrite(course, OWN, "class Store", f"{first}class Store")
+    assert "self.data" not in json.dumps(Course(course).handout(OWN))
 
 
 def test_whole_methods_can_be_the_solution(course):

@@ -185,7 +185,7 @@ def test_without_a_roster_there_is_no_file_to_import(name, grade):
     status, said = grade({f"in/{name}": TWO}, "in")
     assert (status, "For a file to import, add --roster" in said) == (0, True)
     assert sorted(path.name for path in Path("graded").glob("*.csv")) == ["grades.csv", "marks.csv"]
-    assert not list(Path("graded").glob("*.zip"))
+    assert not list(Path("graded").glob("moodle*.zip"))
 
 
 # No grade is lost -------------------------------------------------------------------------------

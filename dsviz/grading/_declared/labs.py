@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from dsviz._cells.magics import python_of
+from dsviz._cells.side_effects import with_side_effects
 from dsviz._cells.statements import needed
 from dsviz.grading._declared.declaration import VARIABLE, Declaration, declared_by
 from dsviz.grading._declared.search import CALM, PROGRESS, Rules, no_bugs
@@ -33,7 +34,10 @@ def declared_lab(slug: str, declaration: Declaration, custom: Custom) -> Lab:
     rules, classes = Rules(declaration, custom.measured), custom.measured["classes"]
 
     def cases(classes: Classes, seeds: Sequence[int]) -> Iterator[Case]:
-        yield from (Case("no faults", rules.calm(classes, seed), seed) for seed in range(CALM))
+        for seed in range(CALM + 1):
+            yield Case(
+                "no faults" if seed < CALM else "as declared", rules.calm(classes, seed), seed
+            )
         yield from (rules.search.case(classes, recipe) for recipe in sample(0, _VISIBLE))
 
     search = Check(NAME, 0, (no_bugs,), cases, (*classes,), visible=False, _counts=_decided)
@@ -68,7 +72,8 @@ def program_of(notebook: dict[str, Any]) -> dict[str, str]:
         if cell["cell_type"] == "code" and not is_answer(cell) and cell.get("id") != SET_UP
     ]
     parts = [one for cell in cells for one in cell.parts]
-    dropped = {one for one in parts if not one.imports_everything} - needed([VARIABLE], parts)[0]
+    kept = {one.node for one in needed([VARIABLE], with_side_effects(parts))[0]}
+    dropped = {one for one in parts if not (one.imports_everything or one.node in kept)}
     return {cell.label: cell.without(dropped) for cell in cells if {*cell.parts} - dropped}
 
 

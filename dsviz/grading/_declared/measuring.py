@@ -12,7 +12,7 @@ from dsviz.check.explorer.explorer import Explorer
 from dsviz.check.explorer.timing import observe
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._declared.declaration import Declaration
-from dsviz.grading._declared.search import CALM, Rules, by_client, no_bugs
+from dsviz.grading._declared.search import CALM, Rules, by_client, no_bugs, without_faults
 from dsviz.grading.lab import Classes
 from dsviz.grading.run import MAX_EVENTS, bounded
 from dsviz.sim.garbage import garbage_seldom
@@ -30,6 +30,8 @@ def measured(declaration: Declaration, solution: Classes) -> dict[str, Any]:
     """Return what `Rules` needs. Raises DsvizError for a lab that could not test anything."""
     calm = [(declaration.scenario(solution, seed), seed) for seed in range(CALM)]
     traces = [_run(*one) for one in calm]
+    if any(_run(declaration.scenario(solution, t.seed), t.seed).rows != t.rows for t in traces):
+        raise DsvizError("its runs do not repeat; take `seed`, and use `random.Random(seed)`")
     if not (bug := no_bugs(traces[0])).ok:
         raise DsvizError(f"the solution fails without faults: {bug.sentence}")
     if traces[0].history() and all(op.status != "ok" for op in traces[0].history()):
@@ -37,7 +39,7 @@ def measured(declaration: Declaration, solution: Classes) -> dict[str, Any]:
     found = {"checks": _positions(declaration, traces[0]), "timing": asdict(observe(calm))}
     rules = Rules(declaration, found | {"runs": 0})
     workloads = range(CALM if declaration.has_seed else 1)
-    successes = [_successes(rules, calm[seed][0], seed) for seed in workloads]
+    successes = [_successes(rules, without_faults(calm[seed][0]), seed) for seed in workloads]
     events = _events_of_a_run(rules, solution, {n for one in successes for n in one["decided"]})
     return found | {"calm": successes, "runs": max(_FEWEST, int(_WORK / (events + _SETUP)))}
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
+from functools import partial
 from math import ceil
 from typing import Any
 
@@ -14,6 +15,7 @@ from dsviz.check.explorer.allowed import Allowed
 from dsviz.check.explorer.derived import LONGER, Derived, derived_search
 from dsviz.check.explorer.timing import Timing
 from dsviz.check.verdict import Verdict, holds_for_any_workload
+from dsviz.errors import DsvizError
 from dsviz.grading._checking.required_parts import relies_on
 from dsviz.grading._declared.declaration import Declaration, declared_by
 from dsviz.grading._search.runs import Search
@@ -35,6 +37,11 @@ def no_bugs(trace: Trace) -> Verdict:
     """Judge exceptions as `hunt` does, in the words of the labs."""
     verdict = no_exceptions(trace)
     return verdict if verdict.ok else no_errors(trace)
+
+
+def without_faults(scenario: Scenario) -> Scenario:
+    """Which operations a fault hits depends on the design, so progress is judged without any."""
+    return replace(scenario, faults=(), network=replace(scenario.network, loss=0, duplicate=0))
 
 
 def by_client(trace: Trace) -> dict[str, list[Operation]]:
@@ -60,7 +67,7 @@ class Rules:
         self.allowed = Allowed(declaration.kinds, nodes)
         self._any_workload = [holds_for_any_workload(one) for one in outlines[0].checks]
         self.checks = {name: self._check(name, own) for name, own in measured["checks"].items()}
-        self.progress = self._patient(lambda trace: self._progress(trace))
+        self.progress = self._patient(partial(self._progress))  # a method takes no attributes
         slower = replace(timing, recovery=self.recovery)
         adds_reads = all(self._any_workload)
         derived = derived_search(declaration.scenario, self.allowed, slower, adds_reads)
@@ -68,8 +75,9 @@ class Rules:
         self.search: Search = _Search(**vars(derived) | own)
 
     def calm(self, classes: Classes, seed: int) -> Scenario:
-        """Return the scenario as it is written, with time for a slower design."""
+        """Return the scenario with time for a slower design. From `CALM` on, it has its faults."""
         scenario = self._declaration.scenario(classes, seed)
+        scenario = without_faults(scenario) if seed < CALM else scenario
         return replace(scenario, duration=max(scenario.duration, self.recovery))
 
     def _patient(self, judge: Property) -> Property:
@@ -82,9 +90,11 @@ class Rules:
             if any(fault not in trace.faults for fault in outline.faults):  # as after shrinking
                 return Verdict(name, "undecided", "The run lacks a fault of the scenario.")
             found = [verdict_of(outline.checks[position], trace) for position in positions]
+            if mistakes := [one.doubt for one in map(Finding.of, found) if one.is_mistake]:
+                raise DsvizError(f"{name}: {mistakes[0]}")  # which asks for a review
             worst = max(found, key=lambda one: (one.status == "violated", bool(_doubt(one))))
             status = "undecided" if _doubt(worst) else worst.status
-            sentence = _doubt(worst) or worst.sentence
+            sentence = _doubt(worst) or str(worst.sentence)
             named = replace(worst, check=name, label="", status=status, sentence=sentence)
             return _located(named, trace) if status == "violated" else named
 
@@ -93,9 +103,8 @@ class Rules:
 
     def _progress(self, trace: Trace) -> Verdict:
         """A server that refuses everything violates no safety property, and must earn nothing."""
-        scripted = self._declaration.outline(trace.seed).faults
-        if trace.seed >= CALM or tuple(trace.faults) != scripted:
-            return Verdict(PROGRESS, "ok", "This rule is only about runs without added faults.")
+        if trace.seed >= CALM or trace.faults:
+            return Verdict(PROGRESS, "ok", "This rule is only about runs without faults.")
         wanted = self._measured["calm"][trace.seed * self.has_seed]
         operations = by_client(trace)
         for client, outcomes in wanted["clients"].items():
