@@ -4,8 +4,6 @@ Canvas finds the student by the numbers in a file's name, and gives them the fil
 their own upload. So the feedback has to be of that type: a page named ``.ipynb`` would not open.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Compares an instructor's copy of one of our labs with the original. See docs/own-course.md."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re

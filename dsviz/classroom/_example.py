@@ -1,7 +1,5 @@
 """``python -m dsviz new-lab NAME``: a small working lab to start from."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,12 +1,11 @@
 """A course folder: the labs in ``source/``, as the grader and the students get them."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import cache, partial
+from hashlib import sha256
 from pathlib import Path
 
 import nbformat
@@ -53,6 +52,15 @@ class Course:
     def lab(self, slug: str) -> Lab:
         """Return a lab as this course grades it. Raises CourseError, as the other methods do."""
         return self._read(slug)[0]
+
+    def stamp(self, slug: str, is_late: bool) -> str:
+        """Return a hash of what the course adds to a grade, or "" if it adds nothing."""
+        added: list[object] = [self.lab(slug)._custom]
+        if (term := self.term) and slug in term.due:
+            tables = (term.extensions, term.submitted)
+            times = [{who: own[slug] for who, own in one.items() if slug in own} for one in tables]
+            added += [term.due[slug], is_late and (term.percent_per_day, term.max_days, times)]
+        return "" if added == [Custom()] else sha256(repr(added).encode()).hexdigest()
 
     def master(self, slug: str) -> Notebook:
         """Return a lab's notebook with its solution, complete and without any output."""

@@ -1,7 +1,5 @@
 """Decides which attempts are late, and what that costs. See docs/own-course.md."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
@@ -70,7 +68,7 @@ class Lateness:
 
     def deadline(self, label: str, lab: str) -> datetime:
         """Return when a lab is due for a submitter. A group has its members' longest extension."""
-        return self._extensions.get((label, lab), self._term.due[lab])
+        return max(due := self._term.due[lab], self._extensions.get((label, lab), due))
 
     def _late(self, entry: Entry) -> Late | None:
         term, submitter = self._term, entry.submitter
@@ -113,13 +111,13 @@ class Lateness:
         return found
 
     def _labels_of(self, student: str, table: str) -> set[str]:
-        named, problem = submitter_named(student), "is in no submission; pass a --roster"
+        named, problem = submitter_named(student), "has handed nothing in, and is in no roster"
         if self._roster:
             try:
                 row = self._roster.find(named, named.people[0])
                 return {one.label for one, rows in self._rows.items() if row in rows}
             except NoMatchError as error:
-                problem = f"is unclear ({error})"
+                problem = f"matches no one row of the roster ({error})"
         labels = {one.label for one in self._submitters if squashed(student) in _names(one)}
         mistake = self._term.mistake(f"the student {student!r} {problem}", table, student)
         if len({one.people for one in self._submitters if one.label in labels}) > 1:

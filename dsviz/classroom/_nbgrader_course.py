@@ -1,7 +1,5 @@
 """Makes nbgrader hand out a course's own version of a lab, and use the dates of its term."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import UTC

@@ -1,7 +1,5 @@
 """Turns the one notebook of an instructor's own lab into a complete one, with its checks."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re

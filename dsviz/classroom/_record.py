@@ -32,6 +32,7 @@ class Graded:
     root: str = ""  # the folder or zip that was graded
     content: str = ""  # a hash of the notebook
     person: str = ""  # the student, as a roster named them
+    course: str = ""  # a hash of the course's points, dates and declaration, as they were then
 
 
 class Record:

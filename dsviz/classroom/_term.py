@@ -1,7 +1,5 @@
 """Reads ``course.toml``: the order of a term, its dates and its late rule."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Collection

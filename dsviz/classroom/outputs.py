@@ -41,13 +41,14 @@ def annotated(entries: Sequence[Entry], rows: Sequence[Row]) -> list[Row]:
     return result
 
 
-def review_late_work(rows: Sequence[Row]) -> None:
-    """Ask for a review of each late attempt that no rule judges, and that would raise a grade."""
+def review_late_work(rows: Sequence[Row], outdated: Collection[tuple[str, str]]) -> None:
+    """Flag a late attempt that raises a grade without a rule, or competes with an outdated one."""
     marked = [row for row in rows if row["status"] == "marked"]
     settled = best_grades(row for row in marked if row.get("penalty", 0) is not None)
     for row in marked:
-        others = settled.get((row["student"], row["lab"]), Grade(0)).points or 0
-        if row.get("penalty", 0) is None and row["points"] > others and "reviewed" not in row:
+        others = settled.get(pair := (row["student"], row["lab"]), Grade(0)).points or 0
+        raises = row.get("penalty", 0) is None and row["points"] > others
+        if (raises or pair in outdated) and "reviewed" not in row:
             row["needs_review"] = True
 
 

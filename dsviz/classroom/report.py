@@ -18,7 +18,7 @@ from dsviz.content._installation import notebooks_of
 from dsviz.draw.export import PLAYER_STYLES, player_script
 from dsviz.draw.theme import TOKENS
 from dsviz.grading._questions.rules import titles
-from dsviz.grading.lab import lab_named, passing
+from dsviz.grading.lab import lab_named, lab_names, passing
 from dsviz.grading.submission import source_of
 
 MOST_RULES = 5  # per lab
@@ -34,7 +34,7 @@ def class_pages(rows: Sequence[Row], out: Path) -> dict[str, bytes]:
         best.setdefault(row["lab"], {})[row["student"]] = row
     template = jinja2.Template(_TEMPLATE.read_text("utf-8"), autoescape=True, trim_blocks=True)
     values = {
-        "labs": [_section(lab, best[lab], out) for lab in sorted(best)],
+        "labs": [_section(lab, best[lab], out) for lab in lab_names() if lab in best],
         "reviews": [row for row in rows if row.get("needs_review")],
         "tokens": {
             name: "".join(f"--{k}: {v};" for k, v in TOKENS[name].items()) for name in TOKENS

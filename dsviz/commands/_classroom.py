@@ -1,7 +1,5 @@
 """The commands that prepare a course. Each imports its part only when it runs."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 from typing import Any

@@ -25,12 +25,14 @@ from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import class_folder
 from dsviz.classroom.work import Late
 from dsviz.errors import DsvizError
+from dsviz.grading.lab import lab_names
 from dsviz.grading.sandbox.cpu import usable_cores
 from dsviz.grading.sandbox.isolation import lacking
 from dsviz.grading.sandbox.nursery import _require_sandbox
 from dsviz.grading.variant import make_secret
 
 PREVIEW = "preview"
+_OUTDATED = "The points, dates or declaration of {} have changed, so grade {} again."
 
 
 @dataclass(frozen=True)
@@ -125,12 +127,13 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
 
     rows, complete = outputs.annotated(entries, rows), True
     results = [
-        Graded(row, entry.submitter, os.path.abspath(entry.root), entry.content, person)
-        for row, entry, person in zip(rows, entries, persons, strict=True)
+        Graded(row, one.submitter, os.path.abspath(one.root), one.content, who, _stamp(course, row))
+        for row, one, who in zip(rows, entries, persons, strict=True)
     ]
     earlier = record.other_attempts(results)
-    attempts = [*rows, *(one.row for one in earlier)]
-    outputs.review_late_work(attempts)
+    outdated = [one.row for one in _outdated(course, earlier)]
+    attempts = [*rows, *(one.row for one in earlier if one.row not in outdated)]
+    outputs.review_late_work(attempts, {(row["student"], row["lab"]) for row in outdated})
     about_imports = [_preview_note(record.folder)] if options.quick else []
     if not options.quick:
         about_imports = outputs.without_roster(entries)
@@ -142,13 +145,26 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
     files = outputs.tables_of(record.results, record.folder)
     files |= {} if options.quick else outputs.gradescope_results(results)
     lines += record.save(files) + outputs.remarks(entries, rows, record.results)
+    stale = sorted({(one.row["lab"], one.root) for one in _outdated(course, record.results)})
+    lines += (_OUTDATED.format(*one) for one in stale)
 
     if options.json:
         print(json.dumps([outputs.public(row) for row in rows], indent=1))
     else:
         print(summary(rows, record.folder))
     print("\n".join(lines + about_imports), file=sys.stderr if options.json else sys.stdout)
-    return int(not complete or bool(_ungraded(rows) or _open_reviews(rows)))
+    return int(not complete or bool(stale or _ungraded(rows) or _open_reviews(rows)))
+
+
+def _stamp(course: Course | None, row: Row) -> str:
+    return course.stamp(row["lab"], "penalty" in row) if course and row["lab"] else ""
+
+
+def _outdated(course: Course | None, results: Sequence[Graded]) -> list[Graded]:
+    """Return the saved grades from before a change to the course. Those of a removed lab stay."""
+    names = lab_names()
+    own = (one for one in results if one.row["lab"] in names and not is_set_by_hand(one.row))
+    return [one for one in own if one.course != _stamp(course, one.row)]
 
 
 def _by_the_term(entry: Entry) -> Entry:

@@ -80,10 +80,7 @@ def grade(
         notes, warnings = (reason, *notes), (reason, *warnings)
     final = Result(lab.slug, result.marks, notes, isolation(), warnings, lab._thorough, lab._custom)
     if lab._custom.weights:
-        scaled = (
-            f"Your course has its own points for this lab, so {result.points} of {result.max} "
-            f"count as {final.points} of {final.max}"
-        )
+        scaled = f"Your course scales these {result.max} points to a total of {final.max}"
         final = replace(final, notes=(*notes, scaled))
     return final
 

@@ -1,7 +1,5 @@
 """What a course folder changes for its students, in their package and on their site."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -1,6 +1,8 @@
 """`grade` applies the term's dates to each platform's export, or says why it cannot."""
 
 import json
+import os
+import shutil
 from io import BytesIO
 from pathlib import Path
 from zipfile import ZipFile
@@ -10,6 +12,7 @@ import pytest
 from classroom.test_gradebooks import FILE, canvas, saved, worksheet
 from classroom.test_platforms import METADATA, NB, OTHER, SLUG, TWO, ZERO, table
 from classroom.test_students import put, zipped
+from own_course import OWN, new_course, scale, with_store
 
 from dsviz.commands.cli import main
 
@@ -74,6 +77,42 @@ def test_without_a_rule_only_a_late_attempt_that_raises_a_grade_needs_a_review(g
 def test_a_late_attempt_in_a_later_download_does_not_lower_a_grade(grade):
     grade(attempt("ada", "12-10-00-00"), RULE)
     assert grade(attempt("ada", "14-10-00-00", TWO + " "), RULE, folder="later")[1] == {"ada": "2"}
+
+
+def test_a_change_names_the_saved_grades_that_it_outdates(grade):
+    def extension(day):
+        return f'{RULE}[extensions]\nada = {{ "{SLUG}" = 2026-10-{day} }}'
+
+    grade(attempt("ada", "14-10-00-00"), RULE)
+    grade(attempt("ben", "12-10-00-00"), RULE, folder="punctual")
+    week = attempt("ben", "19-10-00-00", OTHER, "10-cqrs.ipynb")
+    assert grade(week, RULE, folder="later")[0] == 0
+    status, _, said = grade({}, extension(14), folder="later")
+    assert (status, f"so grade {Path('in').absolute()} again" in said) == (1, True)
+    assert "punctual" not in said
+    assert grade({}, extension(14))[:2] == (0, {"ada": "2", "ben": "2"})
+    assert grade({}, extension("01"))[1]["ada"] == "1"  # it never shortens the time
+
+
+def test_a_late_attempt_is_not_compared_with_one_that_had_other_points(grade, tmp_path):
+    os.chdir(new_course(tmp_path / "fall"))
+    saved("roster.csv", canvas((SLUG, "100.00", "")))
+    grade(attempt("u0", "12-10-00-00"), RULE, "--roster", "roster.csv")
+    scale(Path(), SLUG, 10)
+    files = attempt("u0", "14-10-00-00", ZERO)
+    assert grade(files, RULE, "--roster", "roster.csv", folder="later")[0] == 1
+    assert {row[-1] for one in Path("graded").glob("gradebook*") for row in table(one)[2:]} <= {
+        "20"
+    }
+    assert grade(files, RULE, "--roster", "roster.csv")[:2] == (0, {"u0": "20"})
+
+
+def test_the_grades_of_a_removed_lab_stay_and_block_nothing(grade, tmp_path):
+    os.chdir(new_course(tmp_path / "fall"))
+    grade({f"ada/{OWN}.ipynb": with_store(Path(), "")})
+    shutil.rmtree(f"source/{OWN}")
+    assert grade({f"ada/{NB}": TWO}, folder="later")[0] == 0
+    assert table("graded/grades.csv") == [["student", SLUG, OWN], ["ada", "2", "0"]]
 
 
 @pytest.mark.parametrize("rule", ["", RULE])

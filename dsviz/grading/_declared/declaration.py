@@ -1,7 +1,5 @@
 """The cell that declares a lab, and how the grader runs it without the solution."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import sys

@@ -1,7 +1,5 @@
 """Makes a course's version of a lab: one of ours with other points, or a declared one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any

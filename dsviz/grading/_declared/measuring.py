@@ -1,7 +1,5 @@
 """Runs the solution of a declared lab, to learn when its faults strike and what has to succeed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import asdict
 from statistics import mean

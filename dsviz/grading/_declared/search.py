@@ -1,7 +1,5 @@
 """The properties and the search of a declared lab. The search's sandbox imports this too."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """What a course has changed about a lab, or all there is to one of its own, as plain data."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
