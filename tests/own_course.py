@@ -1,13 +1,14 @@
 """Course folders with edited labs and labs of their own, and what students hand in for them."""
 
 import json
+from contextlib import chdir, redirect_stdout
 from pathlib import Path
 
 import nbformat
 
-from dsviz.classroom._example import write_example
 from dsviz.classroom._folder import Course
 from dsviz.classroom.course import make_course
+from dsviz.commands.cli import main
 
 OWN = "store"
 STORE = """\
@@ -24,6 +25,11 @@ class Store(Node):
         self.reply(msg, "ok", value=self.disk.read(msg.key, default=None))
 """
 NO_SYNC = STORE.replace('self.disk.sync()\n        self.reply(msg, "ok")', 'self.reply(msg, "ok")')
+
+
+def write_example(course, name):
+    with chdir(course), redirect_stdout(None):
+        assert main(["new-lab", name]) == 0
 
 
 def new_course(folder, term=None):

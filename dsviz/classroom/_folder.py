@@ -28,6 +28,7 @@ from dsviz.grading.sandbox._threads import practice_nursery
 from dsviz.grading.submission import Submission, content_of, notebook_of, source_of
 from dsviz.grading.variant import variant
 
+EXAMPLE = Path(__file__).parent / "templates/example_lab.txt"
 KERNEL = {"display_name": "Python 3", "language": "python", "name": "python3"}
 
 

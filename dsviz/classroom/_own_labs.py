@@ -65,10 +65,8 @@ def completed(slug: str, notebook: Notebook) -> Custom:
     homes = {name: cell.id for cell in answers for name in _defined_in(cell)}
     homes = {name: id for name, id in homes.items() if name in declaration.classes}
     if missing := {*declaration.classes} - {*homes}:
-        raise DsvizError(
-            f"no solution cell defines the class {listed(missing)}; put the lines `### BEGIN "
-            "SOLUTION` and `### END SOLUTION` around what students write"
-        )
+        advice = "put `### BEGIN SOLUTION` and `### END SOLUTION` around what students write"
+        raise DsvizError(f"no solution cell defines the class {listed(missing)}; {advice}")
     outline = Lab(slug, "", homes, (), (), ())
     solution = submitted(notebook, outline)
     if problem := missing_library(solution):

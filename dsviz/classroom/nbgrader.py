@@ -178,7 +178,6 @@ class SubmissionExporter(NotebookExporter):
             if rounded(generated.get(slug, 0)) != assignment.lab.worth:
                 raise DsvizError(_GENERATE.format(slug))
             course.try_out(slug, thorough=False)
-        for assignment in assignments.values():
             assignment.save_dates()
         return assignments
 

@@ -6,6 +6,7 @@ import json
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
+from typing import Any
 
 from dsviz.classroom import _canvas_files, _moodle_files
 from dsviz.classroom._copies import REVIEW_NOTE
@@ -126,21 +127,19 @@ def moodle_feedback(
         participants = _moodle_files.participants_in(worksheet, entries, [*lists][-1])
     except DsvizError as error:
         return [_NO_ZIP.format(error, record.folder / "feedback")]
-    final = _final(entries, rows)
-    return [
-        "For Moodle's 'Upload multiple feedback files in a zip': "
-        f"{record.folder / record.imports.add_zip(files, f'moodle-feedback-{lab}')}"
-        for lab, files in _moodle_files.feedback_zips(final, participants, record.folder)
-    ]
+    zips = _moodle_files.feedback_zips(_final(entries, rows), participants, record.folder)
+    return _added(zips, "Moodle", "Upload multiple feedback files in a zip", record)
 
 
 def canvas_feedback(entries: Sequence[Entry], rows: Sequence[Row], record: Record) -> list[str]:
     """Make the zips of feedback for Canvas."""
-    return [
-        "For Canvas's 'Re-Upload Submissions': "
-        f"{record.folder / record.imports.add_zip(files, f'canvas-feedback-{lab}')}"
-        for lab, files in _canvas_files.feedback_zips(_final(entries, rows), record.folder)
-    ]
+    zips = _canvas_files.feedback_zips(_final(entries, rows), record.folder)
+    return _added(zips, "Canvas", "Re-Upload Submissions", record)
+
+
+def _added(zips: Iterable[Any], platform: str, menu: str, record: Record) -> list[str]:
+    names = (record.imports.add_zip(own, f"{platform.lower()}-feedback-{lab}") for lab, own in zips)
+    return [f"For {platform}'s '{menu}': {record.folder / name}" for name in names]
 
 
 def _final(entries: Sequence[Entry], rows: Sequence[Row]) -> list[tuple[Submitter, Row]]:

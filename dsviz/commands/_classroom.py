@@ -1,8 +1,12 @@
 """The commands that prepare a course. Each imports its part only when it runs."""
 
 import argparse
+import re
 from pathlib import Path
 from typing import Any
+
+from dsviz._files import write_atomically
+from dsviz.errors import DsvizError
 
 _SYLLABI = ("12-weeks", "4-weeks", "one-day")
 
@@ -59,9 +63,21 @@ def _classroom(args: argparse.Namespace) -> int:
 
 
 def _new_lab(args: argparse.Namespace) -> int:
-    from dsviz.classroom._example import write_example
+    from nbformat import v4, writes
 
-    print(write_example(Path(), args.name))
+    from dsviz.classroom._folder import EXAMPLE, KERNEL, is_course_folder, why_no_name
+    from dsviz.grading.lab import all_labs
+
+    path = Path("source", args.name, f"{args.name}.ipynb")
+    if not is_course_folder(Path()):
+        raise DsvizError("run this in your course folder, which `dsviz classroom DIR` creates")
+    if (problem := why_no_name(args.name)) or args.name in all_labs() or path.parent.exists():
+        raise DsvizError(problem or f"there is already a lab {args.name}; choose another name")
+    parts = re.findall(r"(?ms)^# %% (\w+)\n(.*?)\n(?=# %%|\Z)", EXAMPLE.read_text("utf-8"))
+    cells = [getattr(v4, f"new_{kind}_cell")(text) for kind, text in parts]
+    write_atomically(path, writes(v4.new_notebook(cells=cells, metadata={"kernelspec": KERNEL})))
+    print(f"Wrote {path}. Edit it in JupyterLab, and try it with `python -m dsviz grade {path}`.")
+    print(f'To hand it out, add {{ lab = "{args.name}" }} to course.toml. See docs/own-course.md.')
     return 0
 
 

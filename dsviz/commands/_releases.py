@@ -72,26 +72,20 @@ def _git(*words: str) -> bytes:
 
 
 def record(commit: str) -> None:
-    """Add the lessons, labs and figures of a commit to the list."""
-    files = [file for file in released() if file.commit != commit]
-    for name in _git("ls-tree", "-r", "--name-only", commit, "course", "labs").decode().split():
-        if name.endswith((".ipynb", ".svg")):
-            data = _git("show", f"{commit}:{name}")
-            files.append(Released(commit, checksum(data), content(data), name))
-    FILE.write_text("".join(" ".join(file) + "\n" for file in files), encoding="utf-8")
-
-
-def record_solutions(commit: str) -> None:
-    """Add its solutions to those that are no edit in a course folder."""
+    """Add the lessons, labs and figures of a commit to the list, and its solutions to theirs."""
     from dsviz.classroom._edits import RELEASED, digest
 
-    names = _git("ls-tree", "-r", "--name-only", commit, "solutions").decode().split()
-    found = {digest(json.loads(_git("show", f"{commit}:{n}"))) for n in names if ".ipynb" in n}
-    new = sorted(found.difference(RELEASED.read_text(encoding="utf-8").split()))
+    files, solutions = [file for file in released() if file.commit != commit], set()
+    for name in _git("ls-tree", "-r", "--name-only", commit).decode().split():
+        if name.startswith(("course/", "labs/")) and name.endswith((".ipynb", ".svg")):
+            data = _git("show", f"{commit}:{name}")
+            files.append(Released(commit, checksum(data), content(data), name))
+        elif name.startswith("solutions/") and name.endswith(".ipynb"):
+            solutions.add(digest(json.loads(_git("show", f"{commit}:{name}"))))
+    FILE.write_text("".join(" ".join(file) + "\n" for file in files), encoding="utf-8")
     with RELEASED.open("a", encoding="utf-8") as file:
-        print(commit, *new, file=file)
+        print(commit, *sorted(solutions - {*RELEASED.read_text("utf-8").split()}), file=file)
 
 
 if __name__ == "__main__":
     record(sys.argv[1])
-    record_solutions(sys.argv[1])

@@ -60,7 +60,7 @@ def grade(
                 if progress is not None:
                     progress(len(marks), len(checks) + lab.is_declared)
             if lab.is_declared:
-                marks = with_shared_search(lab, marks, bench.mark_in)
+                marks = with_shared_search(lab, marks, bench.mark)
                 if progress is not None:
                     progress(len(marks) + 1, len(checks) + 1)
         answered = [mark_questions(lab, questions, submission) for questions in lab.questions]
@@ -151,13 +151,9 @@ class Bench:
         self._endless: Stopped | None = None  # what became of cells that could not be executed
         self._processor = one_cpu()
 
-    def mark(self, check: Check) -> Mark:
-        """Return what one check gives. Raises InfrastructureError."""
-        return self.mark_in(self._submission.lab, check)
-
-    def mark_in(self, lab: Lab, check: Check) -> Mark:
-        """Like `mark`, with the searches of another version of the lab."""
-        missing = self._submission.missing(check.needs)
+    def mark(self, check: Check, lab: Lab | None = None) -> Mark:
+        """Return what one check gives, with the searches of `lab`. Raises InfrastructureError."""
+        lab, missing = lab or self._submission.lab, self._submission.missing(check.needs)
         if missing is not None:
             return check.failed(f"{missing}.")
         try:

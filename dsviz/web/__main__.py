@@ -39,8 +39,7 @@ def main() -> int:
     chosen.for_class |= chosen.course is not None
     if not chosen.for_class and (chosen.hints is not None or chosen.solutions):
         parser.error("--hints and --solutions need --class; without it, the site has all the help")
-    term = (chosen.course or Path()).expanduser()
-    term = term / FILE if term.is_dir() else term
+    term = (chosen.course or Path(FILE)).expanduser()
     if chosen.course and not term.is_file():
         parser.error(f"--course: there is no file {term}")
     try:

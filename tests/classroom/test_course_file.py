@@ -8,9 +8,8 @@ from pathlib import Path
 import pytest
 from classroom.test_teaching_guide import syllabus
 from labtools import ROOT
-from own_course import OWN, new_course
+from own_course import OWN, new_course, write_example
 
-from dsviz.classroom._example import write_example
 from dsviz.classroom._folder import Course
 from dsviz.classroom._term import Term
 from dsviz.classroom.course import make_course

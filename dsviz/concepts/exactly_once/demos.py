@@ -211,13 +211,6 @@ class Cluster:
         more = {"in": source, "ctl": _configured(self.coordinator, timeout=60_000)}
         return self._run("Batches of ten", processor, 2000 + 30 * records, (), ("rc", "ru"), **more)
 
-    def crash_after(self, processor: BaseProcessor, written: int, records: int) -> Scenario:
-        """Return `batches` in which p1 crashes after so many results, and p2 takes over."""
-        calm = self.batches(processor, records)
-        at = _written(calm, written)
-        p2 = _configured(processor, generation=2, joins_at=at + 100)
-        return replace(calm, nodes={**calm.nodes, "p2": p2}, faults=(Crash("p1", at=at),))
-
     def freeze_after(
         self, processor: BaseProcessor, source: Input, written: int, records: int
     ) -> Scenario:

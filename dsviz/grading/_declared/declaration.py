@@ -64,15 +64,9 @@ def declare_lab(
         raise DsvizError(f"this declaration has version {version!r}; upgrade dsviz")
     entries = list(points.items()) if isinstance(points, Mapping) else []
     if not entries or any(type(a) is not str or type(b) is not int or b < 1 for a, b in entries):
-        raise DsvizError(
-            "points must give each check's name a whole number above 0, as in "
-            'points={"linearizable": 10}'
-        )
+        raise DsvizError('give each check a whole number above 0: points={"linearizable": 10}')
     if not callable(cluster) or not signature(cluster).parameters.keys() - {"seed"}:
-        raise DsvizError(
-            "pass a function whose parameters are named after the students' classes, as in "
-            "`def cluster(Store):`"
-        )
+        raise DsvizError("pass a function of the students' classes, as in `def cluster(Store):`")
     return Declaration(cluster, points, faults)
 
 

@@ -71,7 +71,7 @@ def with_search(
 
 
 def with_shared_search(
-    lab: Lab, marks: Sequence[Mark], search: Callable[[Lab, Check], Mark]
+    lab: Lab, marks: Sequence[Mark], search: Callable[[Check, Lab], Mark]
 ) -> list[Mark]:
     """Return the marks of a declared lab after its search, which judges all of them.
 
@@ -82,7 +82,7 @@ def with_shared_search(
     while check and (left := [mark.name for mark in marks if mark.holds]):
         waived = tuple(mark.name for mark in marks if not mark.holds)
         searches = (replace(one, waived=waived) if waived else one for one in lab._searches)
-        found = search(replace(lab, _searches=tuple(searches)), check)
+        found = search(check, replace(lab, _searches=tuple(searches)))
         hit = {getattr(found.verdict, "check", "")}.intersection(left) or left
         for place, mark in enumerate(marks):
             if mark.name in hit:

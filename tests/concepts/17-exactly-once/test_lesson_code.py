@@ -19,6 +19,14 @@ def code():
     return lesson_code(SLUG, *cells, "e2-code", "e3-fix", "e2-email-fix")
 
 
+def crash_after(demo, processor, written, records):
+    """Return `batches` in which p1 crashes after so many results, and p2 takes over."""
+    calm = demo.batches(processor, records)
+    at = demos._written(calm, written)
+    p2 = demos._configured(processor, generation=2, joins_at=at + 100)
+    return replace(calm, nodes={**calm.nodes, "p2": p2}, faults=(Crash("p1", at=at),))
+
+
 def at_stops(scenario, narration):
     """Return what each node shows at each stop, by the node's name."""
     run, found = scenario.run(1, views=True), []
@@ -122,7 +130,7 @@ def test_analytics_counts_the_aborted_charges(code):
 
 def test_a_crash_repeats_one_batch(code):
     for processor, count in ((code.PlainProcessor(), 10), (code.Processor(), 0)):
-        run = code.demo.crash_after(processor, 30, 100).run(1)
+        run = crash_after(code.demo, processor, 30, 100).run(1)
         assert (demos.duplicates(run), len(demos.results(run))) == (count, 100 + count)
 
 
