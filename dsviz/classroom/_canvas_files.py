@@ -8,8 +8,6 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from nbformat import v4, writes
-
 from dsviz.classroom._imports import zipped
 from dsviz.classroom.feedback import framed
 from dsviz.classroom.gradescope import as_text
@@ -33,6 +31,8 @@ def feedback_zips(
 
 
 def _as_type_of(name: str, row: Row, page: bytes) -> bytes:
+    from nbformat import v4, writes  # slow to import, and a learner's grade loads this module too
+
     if is_zip(name):
         return zipped({"feedback.html": page})
     if ".ipynb" not in name.lower():

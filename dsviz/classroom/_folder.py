@@ -4,11 +4,10 @@ import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from copy import deepcopy
 from functools import cache, partial
 from hashlib import sha256
 from pathlib import Path
-
-import nbformat
 
 from dsviz.classroom import _edits
 from dsviz.classroom._edits import Notebook
@@ -65,7 +64,7 @@ class Course:
 
     def master(self, slug: str) -> Notebook:
         """Return a lab's notebook with its solution, complete and without any output."""
-        return nbformat.from_dict(self._read(slug)[1])
+        return deepcopy(self._read(slug)[1])
 
     def handout(self, slug: str) -> Notebook | None:
         """Return a lab for the student package, or None if ours is the same."""
@@ -156,6 +155,8 @@ def _ours(slug: str) -> Notebook:
 
 def _read(path: Path) -> Notebook:
     """Return a notebook without what running it has left, which may quote the solution."""
+    import nbformat  # slow to import, and a learner's grade loads this module too
+
     data = notebook_of(content_of(path.resolve()), path)
     ids: set[object] = {None}
     for number, cell in enumerate(data["cells"]):
