@@ -2,6 +2,7 @@
 
 import json
 from contextlib import chdir, redirect_stdout
+from io import StringIO
 from pathlib import Path
 
 import nbformat
@@ -28,7 +29,7 @@ NO_SYNC = STORE.replace('self.disk.sync()\n        self.reply(msg, "ok")', 'self
 
 
 def write_example(course, name):
-    with chdir(course), redirect_stdout(None):
+    with chdir(course), redirect_stdout(StringIO()):
         assert main(["new-lab", name]) == 0
 
 

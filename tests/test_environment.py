@@ -117,6 +117,7 @@ def test_no_server_comes_from_a_third_partys_python_package():
 # ---- what the package imports is declared -----------------------------------------------------
 
 DISTRIBUTIONS = {"PIL": "pillow", "bs4": "beautifulsoup4", "yaml": "pyyaml"}
+DISTRIBUTIONS["dateutil"] = "python-dateutil"
 #: Modules that belong to the interface of a declared package.
 DISTRIBUTIONS |= {"IPython": "jupyterlab", "jupyter_client": "jupyterlab", "arro3": "deltalake"}
 DISTRIBUTIONS |= {"rattler": "py-rattler"}

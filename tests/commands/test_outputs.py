@@ -37,11 +37,9 @@ def test_a_changed_wheel_is_neither_replaced_nor_removed(tmp_path):
     assert main(["student-package", "."]) == 0
     (wheel,) = tmp_path.iterdir()
     wheel.write_text("mine")
-    assert main(["student-package", "."]) == 2
-    assert main(["student-package", ".", "--hints", "0"]) == 0
-    assert wheel.read_text() == "mine"
-    assert main(["student-package", ".", "--hints", "1"]) == 0
-    assert len([*tmp_path.iterdir()]) == 2
+    for _ in range(2):  # each build has a new version, and removes only an untouched one
+        assert main(["student-package", "."]) == 0
+        assert (wheel.read_text(), len([*tmp_path.iterdir()])) == ("mine", 2)
 
 
 @pytest.mark.parametrize("name", ["run.html", "run.png"])
