@@ -39,8 +39,7 @@ def student_files(
     files = {}
     for path in _package_files():
         if path.parent in folders and path.name == "cells.zip":
-            whole = solutions and folders[path.parent]._guide is not None
-            files[_name(path)] = path.read_bytes() if whole else _given_only(path)
+            files[_name(path)] = path.read_bytes() if solutions else _given_only(path)
         elif path.parent.match(_steps.DEBRIEF):
             files |= {_name(path): path.read_bytes()} if solutions else {}
         elif path.parent.parent in folders and path == path.parent.parent / _steps.FILE:

@@ -40,8 +40,6 @@ def drafts(lab: Lab, cells: Sequence[Cell]) -> set[Cell]:
     follow a check that failed. That check still shows its failure, or it was run again, which
     leaves a gap in the counts just before the correction.
     """
-    if lab._guide is None:  # the output of these checks does not tell whether they passed
-        return set()
     answers = {cell.grade_id: cell for cell in cells if cell.grade_id and cell.ran}
     checks = [cell for cell in cells if any("check" in one.uses for one in cell.parts)]
     last_checks = {

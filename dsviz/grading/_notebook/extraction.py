@@ -47,8 +47,7 @@ def gathered(lab: Lab, cells: list[Cell]) -> Gathered:
     given_cell, copies = _copies_of(given, cells)
     graded = [cell for cell in cells if cell.grade_id in lab.classes.values()]
     placed = _placed(lab, cells, graded, copies)
-    stepwise = lab._guide is not None
-    outdated = superseded(placed, lab.classes, given_names, checked_cells(cells), stepwise)
+    outdated = superseded(placed, lab.classes, given_names, checked_cells(cells))
     counting = [one.statement for one in placed if one.statement not in outdated]
     chosen, names = needed(lab.classes, counting)
     undefined = names - _defined((*counting, *given))
@@ -63,7 +62,7 @@ def gathered(lab: Lab, cells: list[Cell]) -> Gathered:
     absent: list[tuple[str, str]] = []
     answered = {name for cell in graded for one in cell.parts for name in one.binds}
     answered |= set(lab.classes)
-    for place, cell in _in_order(cells, lab.classes if stepwise else (), chosen):
+    for place, cell in _in_order(cells, lab.classes, chosen):
         kept = chosen.intersection(cell.parts)
         name = cell.grade_id if cell in graded else cell.label
         for one in cell.parts:

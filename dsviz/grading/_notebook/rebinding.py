@@ -38,12 +38,11 @@ def superseded(
     classes: Collection[str],
     given: Collection[str],
     recorded: Mapping[str, list[int]],
-    has_steps: bool,
 ) -> set[Statement]:
     """Return the statements that do not count. `given` are the names that the lab defines.
 
-    `recorded` has the cells that a passing check ran for a name. If the lab `has_steps`, each
-    class extends the latest version of an earlier step, so such a use needs no older one.
+    `recorded` has the cells that a passing check ran for a name. Each class extends the latest
+    version of an earlier one, so such a use needs no older version.
     """
     parts = [one.statement for one in placed]
     checks = _last_checks(placed, classes)
@@ -53,7 +52,7 @@ def superseded(
         if one.statement in relevant:
             for name in one.statement.binds | one.statement.changes:
                 by_name.setdefault(name, []).append(one)
-    steps = {one for one in relevant if has_steps and one.defines in classes}
+    steps = {one for one in relevant if one.defines in classes}
     wanted, dropped = set[Statement](), set[Statement]()
     for name, check in checks.items():
         rivals = by_name.get(name, [])
