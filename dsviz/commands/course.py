@@ -122,8 +122,8 @@ def _report(copy: WorkingCopy, sources: Sequence[Source]) -> Iterator[str]:
         )
     if copy.newer:
         yield (
-            "Your edited notebooks were kept, but they are from an older release and may no longer "
-            f"run. The new versions were saved next to them: {listed(copy.newer)}."
+            "Your edited notebooks were kept, but the course has updated them, so yours may no "
+            f"longer run. The new versions were saved next to them: {listed(copy.newer)}."
         )
     for name in copy.renamed:
         yield (
