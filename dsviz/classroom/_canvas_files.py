@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
+from dsviz.classroom._edits import HIDDEN, KERNEL
 from dsviz.classroom._imports import zipped
 from dsviz.classroom.feedback import framed
 from dsviz.classroom.gradescope import as_text
@@ -15,7 +16,7 @@ from dsviz.classroom.many import Row
 from dsviz.classroom.packed import is_zip
 from dsviz.classroom.platforms import ANONYMOUS, CANVAS, Submitter
 
-_ABOUT = "# Feedback\n\nTo replay the failing runs, choose *Trust Notebook* in the command palette."
+_SHOW = "# Run this cell to replay the failing runs.\ndisplay({!r}, raw=True)"
 
 
 def feedback_zips(
@@ -37,7 +38,8 @@ def _as_type_of(name: str, row: Row, page: bytes) -> bytes:
         return zipped({"feedback.html": page})
     if ".ipynb" not in name.lower():
         return page if name.endswith(".html") else as_text(row).encode(errors="replace")
-    text = v4.new_output("stream", text=as_text(row))
-    runs = v4.new_output("display_data", {"text/html": framed(page.decode())})
-    cells = [v4.new_markdown_cell(_ABOUT, id="a"), v4.new_code_cell(id="b", outputs=[text, runs])]
-    return str(writes(v4.new_notebook(cells=cells))).encode(errors="backslashreplace")
+    # A stored output would show only in a trusted notebook, and running its cell would erase it.
+    code = _SHOW.format({"text/html": framed(page.decode())})
+    cells = [v4.new_raw_cell(as_text(row), id="a"), v4.new_code_cell(code, id="b", metadata=HIDDEN)]
+    notebook = v4.new_notebook(cells=cells, metadata={"kernelspec": KERNEL})
+    return str(writes(notebook)).encode(errors="backslashreplace")

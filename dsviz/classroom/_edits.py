@@ -18,12 +18,15 @@ from dsviz.grading.lab import Lab, rounded
 from dsviz.grading.submission import source_of
 
 Notebook = Any
+KERNEL = {"display_name": "Python 3", "language": "python", "name": "python3"}
+HIDDEN = {"jupyter": {"source_hidden": True}, "tags": ["hide-input"]}  # a collapsed cell's metadata
 
 #: For each release, its commit and the `digest` of each solution that was new in it.
 RELEASED = Path(__file__).with_name("released_solutions.txt")
 #: The ids of the text cells that state what is graded.
 GRADED_TEXT = re.compile("rules|questions(-choice)?|estimate-text|interface|toolkit|twist")
 _RULE = re.compile(r"^> \*\*Rule \d.*", re.MULTILINE)
+_TASK = re.compile("(step|task)-.*|design-text")
 _COMMENT = re.compile(r"\s*#(?!##)")  # three signs mark a solution
 _INSTEAD = (
     "Restore the original, and put explanations into cells of their own. To ask for something "
@@ -50,12 +53,17 @@ def require_gradable(theirs: Notebook, ours: Notebook) -> None:
         {one for cell in notebook["cells"] for one in _rules(cell)} for notebook in (theirs, ours)
     )
     names = {name for cell in ours["cells"] for name in _changed_by(cell)}
+    edited = [cell for cell in theirs["cells"] if _essence(cell) not in original]
+    stated = _terms("\n".join(source_of(one) for one in edited if one["cell_type"] == "markdown"))
     for cell in ours["cells"]:
         is_text = cell["cell_type"] == "markdown" and GRADED_TEXT.fullmatch(cell["id"])
         is_graded = is_text or any(_role(cell)) or cell["id"] in ("given", "set-up")
         if (is_graded and _essence(cell) not in kept) or not rules.issuperset(_rules(cell)):
             raise _refusal(cell, "is changed or missing")
-    for cell in (cell for cell in theirs["cells"] if _essence(cell) not in original):
+        is_reworded = _TASK.fullmatch(cell["id"]) and _essence(cell) not in kept
+        if is_reworded and (lost := _terms(source_of(cell)) - stated):
+            raise _refusal(cell, f"has lost the number or name {next(iter(lost))}")
+    for cell in edited:
         declares = cell["cell_type"] == "code" and "declare_lab(" in source_of(cell)
         if any(_role(cell)) or declares or not our_rules.issuperset(_rules(cell)):
             raise _refusal(cell, "adds a rule, an answer or points")
@@ -84,6 +92,12 @@ def _essence(cell: Any) -> tuple[object, ...]:
 def _rules(cell: Any) -> list[str]:
     found = _RULE.findall(source_of(cell)) if cell["cell_type"] == "markdown" else []
     return [" ".join(line.split()) for line in found]
+
+
+def _terms(text: str) -> Counter[str]:
+    """Return what a task asks for exactly: each mention of a number, and the names in its code."""
+    names = dict.fromkeys(re.findall(r"`[^`\n]+`", text))
+    return Counter([*re.findall(r"\b\d(?:[\d,.]*\d)?", text), *names])
 
 
 def _changed_by(cell: Any) -> set[str]:

@@ -10,7 +10,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from dsviz.classroom import _edits
-from dsviz.classroom._edits import Notebook
+from dsviz.classroom._edits import KERNEL, Notebook
 from dsviz.classroom._term import FILE, Term
 from dsviz.classroom.course import SECRET, secret_in
 from dsviz.content._installation import notebooks_of, require_full_package
@@ -28,7 +28,6 @@ from dsviz.grading.submission import Submission, content_of, notebook_of, source
 from dsviz.grading.variant import variant
 
 EXAMPLE = Path(__file__).parent / "templates/example_lab.txt"
-KERNEL = {"display_name": "Python 3", "language": "python", "name": "python3"}
 
 
 class CourseError(Exception):
@@ -53,13 +52,16 @@ class Course:
         """Return a lab as this course grades it. Raises CourseError, as the other methods do."""
         return self._read(slug)[0]
 
-    def stamp(self, slug: str, is_late: bool) -> str:
+    def stamp(self, slug: str, is_punctual: bool) -> str:
         """Return a hash of what the course adds to a grade, or "" if it adds nothing."""
         added: list[object] = [self.lab(slug)._custom]
         if (term := self.term) and slug in term.due:
-            tables = (term.extensions, term.submitted)
-            times = [{who: own[slug] for who, own in one.items() if slug in own} for one in tables]
-            added += [term.due[slug], is_late and (term.percent_per_day, term.max_days, times)]
+            extended, times = (
+                {student: own[slug] for student, own in table.items() if slug in own}
+                for table in (term.extensions, term.submitted)
+            )
+            rule = term.percent_per_day, term.max_days, extended
+            added += [term.due[slug], times, is_punctual or rule]
         return "" if added == [Custom()] else sha256(repr(added).encode()).hexdigest()
 
     def master(self, slug: str) -> Notebook:

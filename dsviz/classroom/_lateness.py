@@ -70,6 +70,12 @@ class Lateness:
         """Return when a lab is due for a submitter. A group has its members' longest extension."""
         return max(due := self._term.due[lab], self._extensions.get((label, lab), due))
 
+    def is_punctual(self, entry: Entry) -> bool:
+        """Whether an attempt is known to be in time, whatever the late rule and the extensions."""
+        label, lab = entry.submitter.label, entry.lab
+        is_special = (label, lab) in self._extensions or label in self._untimed.get(lab, ())
+        return not is_special and entry.path not in self.late
+
     def _late(self, entry: Entry) -> Late | None:
         term, submitter = self._term, entry.submitter
         due = self.deadline(submitter.label, entry.lab)

@@ -13,7 +13,7 @@ from dsviz._cells.magics import python_of
 from dsviz._cells.side_effects import with_side_effects
 from dsviz._cells.statements import Statement, needed, statements
 from dsviz._prose import counted
-from dsviz.classroom._edits import Notebook, points_in
+from dsviz.classroom._edits import HIDDEN, Notebook, points_in
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._declared.declaration import VARIABLE, VERSION, declared_by
 from dsviz.grading._declared.labs import SET_UP, is_answer, program_of
@@ -27,7 +27,6 @@ from dsviz.grading.source import compiled, executed, first_error
 from dsviz.grading.submission import submitted
 
 _MARKER = re.compile(r"(?im)^ *#+ *((BEGIN|END) *SOL.*|[A-Z]+ (?-i:SOLUTION) *$)")
-_HIDDEN = {"jupyter": {"source_hidden": True}, "tags": ["hide-input"]}
 _GRADING = """\
 ## How this lab is graded
 
@@ -166,10 +165,10 @@ def _ending(slug: str, points: Mapping[str, int], found: dict[str, Any], rules: 
     graded = _nbgrader("check-all", grade=True, points=total)
     return [
         new_markdown_cell(grading, id="dsviz-grading"),
-        new_code_cell(opening, id=SET_UP, metadata=_HIDDEN | _nbgrader(SET_UP)),
+        new_code_cell(opening, id=SET_UP, metadata=HIDDEN | _nbgrader(SET_UP)),
         new_code_cell(f"check({classes}, lab=lab.name)", id="check-all", metadata=graded),
         new_markdown_cell(_SEARCH, id="dsviz-search-text"),
         new_code_cell(f"lab.search({classes})", id="dsviz-search"),
         new_markdown_cell(_SUBMIT.format(passing=passing(total), total=total), id="dsviz-hand-in"),
-        new_code_cell(submit, id="dsviz-submit", metadata=dict(_HIDDEN)),
+        new_code_cell(submit, id="dsviz-submit", metadata=dict(HIDDEN)),
     ]

@@ -65,7 +65,8 @@ def _classroom(args: argparse.Namespace) -> int:
 def _new_lab(args: argparse.Namespace) -> int:
     from nbformat import v4, writes
 
-    from dsviz.classroom._folder import EXAMPLE, KERNEL, is_course_folder, why_no_name
+    from dsviz.classroom._edits import KERNEL
+    from dsviz.classroom._folder import EXAMPLE, is_course_folder, why_no_name
     from dsviz.grading.lab import all_labs
 
     path = Path("source", args.name, f"{args.name}.ipynb")

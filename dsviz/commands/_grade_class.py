@@ -23,8 +23,8 @@ from dsviz.classroom.layout import Entry, collect
 from dsviz.classroom.many import Row, Settings, executor_of, grade_folder, is_set_by_hand, jobs_of
 from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import class_folder
-from dsviz.classroom.work import Late
 from dsviz.errors import DsvizError
+from dsviz.grading._checking.scoring import CAPPED, SCALED
 from dsviz.grading.lab import lab_names
 from dsviz.grading.sandbox.cpu import usable_cores
 from dsviz.grading.sandbox.isolation import lacking
@@ -84,13 +84,11 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
     people = people_of(roster, [one.submitter for one in entries], groups) if roster else {}
     persons = [people.get(one.submitter, "") for one in entries]
     entries = [record.labeled(*pair) for pair in zip(entries, persons, strict=True)]
-    late: dict[Path, Late] = {}
-    lines: list[str] = []
+    lateness = None
     if course and (term := course.term):
         exported = [one for root in roots for one in found[root]]
         others = [one.submitter for one in exported] + [one.submitter for one in record.results]
         lateness = Lateness(term, entries, exported, others, (roster, groups))
-        late, lines = lateness.late, lateness.remarks
         entries = [_by_the_term(one) if one.lab in term.due else one for one in entries]
     # A declaration may have changed since it was handed out.
     if course:
@@ -102,6 +100,7 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
     )
 
     rows: list[Row] = []
+    late, lines = (lateness.late, lateness.remarks) if lateness else ({}, [])
     jobs = options.jobs or usable_cores()
     try:
         with executor_of(options.executor, jobs, sandboxed=not options.no_sandbox) as executor:
@@ -127,8 +126,9 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
 
     rows, complete = outputs.annotated(entries, rows), True
     results = [
-        Graded(row, one.submitter, os.path.abspath(one.root), one.content, who, _stamp(course, row))
+        Graded(row, one.submitter, os.path.abspath(one.root), one.content, who, stamp)
         for row, one, who in zip(rows, entries, persons, strict=True)
+        for stamp in [_stamp(course, row, not lateness or lateness.is_punctual(one))]
     ]
     earlier = record.other_attempts(results)
     outdated = [one.row for one in _outdated(course, earlier)]
@@ -156,15 +156,15 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
     return int(not complete or bool(stale or _ungraded(rows) or _open_reviews(rows)))
 
 
-def _stamp(course: Course | None, row: Row) -> str:
-    return course.stamp(row["lab"], "penalty" in row) if course and row["lab"] else ""
+def _stamp(course: Course | None, row: Row, is_punctual: bool) -> str:
+    return course.stamp(row["lab"], is_punctual) if course and row["lab"] else ""
 
 
 def _outdated(course: Course | None, results: Sequence[Graded]) -> list[Graded]:
     """Return the saved grades from before a change to the course. Those of a removed lab stay."""
     names = lab_names()
     own = (one for one in results if one.row["lab"] in names and not is_set_by_hand(one.row))
-    return [one for one in own if one.course != _stamp(course, one.row)]
+    return [r for r in own if r.course not in (_stamp(course, r.row, p) for p in (True, False))]
 
 
 def _by_the_term(entry: Entry) -> Entry:
@@ -242,7 +242,8 @@ def summary(rows: Sequence[Row], out: Path) -> str:
     lines = []
     for row in rows:
         got = "-" if row["points"] is None else f"{row['points']}/{row['max']}"
-        said = row["reason"] or "; ".join(row["notes"]) or _first_failed(row)
+        notes = (note for note in row["notes"] if not note.startswith((CAPPED, SCALED)))
+        said = row["reason"] or "; ".join(notes) or _first_failed(row)
         said = said if len(said) <= 90 or row["reason"] else said[:87] + "..."
         lines.append(f"{row['student']:<{width}}  {row['lab']:<24}  {got:>6}  {said}")
     counts = Counter(row["status"] for row in rows)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, contextmanager
-from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -78,11 +77,7 @@ def grade(
     if unclear or result._is_incomplete:
         reason = _REVIEW if unclear else _INCOMPLETE
         notes, warnings = (reason, *notes), (reason, *warnings)
-    final = Result(lab.slug, result.marks, notes, isolation(), warnings, lab._thorough, lab._custom)
-    if lab._custom.weights:
-        scaled = f"Your course scales these {result.max} points to a total of {final.max}"
-        final = replace(final, notes=(*notes, scaled))
-    return final
+    return Result(lab.slug, result.marks, notes, isolation(), warnings, lab._thorough, lab._custom)
 
 
 def _refuse_if_our_bug(lab: Lab, mark: Mark) -> None:

@@ -16,6 +16,7 @@ from own_course import answered, edit, new_course, rewrite, scale, source
 from dsviz.classroom import _edits
 from dsviz.classroom._folder import Course, CourseError
 from dsviz.commands.cli import main
+from dsviz.grading._declared.labs import is_answer
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import read_submission
 
@@ -81,10 +82,12 @@ def test_an_ordinary_assignment_is_refused_and_never_gets_0(course):
     assert main(["grade", "submitted"]) == 2
 
 
-def test_weights_apply_to_each_graded_cell_and_never_to_a_saved_result(course):
+def test_weights_apply_to_each_graded_cell_and_never_to_a_saved_result(course, capsys):
     def graded():
         assert main(["grade", "in", "--quick", "--jobs", "1"]) == 0
         (row,) = json.loads(Path("graded/preview/marks.json").read_bytes())
+        assert row["notes"] == [f"Your course scales these 10 points to a total of {row['max']}"]
+        assert row["checks"][0]["sentence"][:40] in capsys.readouterr().out
         return row["points"], row["max"]
 
     half = SOLVED["numbers"].replace("26.8", "1")
@@ -117,6 +120,22 @@ def extend(id, text):
     return lambda _, cells: cells[id].update(source=cells[id].source + text)
 
 
+def reword(id, old, new):
+    def change(_, cells):
+        assert old in cells[id].source
+        cells[id].source = cells[id].source.replace(old, new, 1)
+
+    return change
+
+
+def split(id):
+    def change(notebook, cells):
+        cells[id].source, _, rest = cells[id].source.rpartition("\n\n")
+        notebook.cells.insert(notebook.cells.index(cells[id]) + 1, new_markdown_cell(rest))
+
+    return change
+
+
 def remove(id):
     return lambda notebook, cells: notebook.cells.remove(cells[id])
 
@@ -129,6 +148,10 @@ def remove(id):
         extend("given", "\n\n# Read this twice."),
         extend("rules", "\n"),
         extend("title", " Work in pairs."),
+        extend("task-retry", " We discuss `retries` in lecture 7."),
+        reword("task-retry", "without waiting longer than 40 ms", "and wait up to 40 ms"),
+        reword("title", "75 minutes", "90 minutes"),
+        split("task-retry"),
         lambda notebook, _: notebook.metadata.update(kernelspec={"name": "x", "display_name": "x"}),
     ],
 )
@@ -145,6 +168,10 @@ def test_an_edit_that_changes_no_grade_is_accepted(course, change):
         (extend("numbers", "\nNUMBERS['more'] = 1"), "'numbers'"),
         (extend("check-all", "\nassert False"), "'check-all'"),
         (extend("title", "\n\n> **Rule 11.** Be quick."), "'title'"),
+        (reword("task-retry", "40 ms", "80 ms"), "'task-retry'.* 40,"),
+        (reword("step-retry", "numbers 0, 1, 2", "numbers 1, 2, 3"), "'step-retry'.* 0,"),
+        (reword("step-send", "`self.in_flight`", "`self.sent`"), "'step-send'.*self.in_flight"),
+        (remove("step-retry"), "'step-retry'"),
         (remove("questions"), "'questions'"),
         (remove("check-numbers"), "'check-numbers'"),
         (append(new_code_cell("Producer.linger = 5", id="mine")), "'mine'"),
@@ -159,7 +186,7 @@ def test_an_edit_that_the_grader_cannot_follow_names_its_cell(course, change, na
     assert Course(course).lab("04-quorum").worth == 10
 
 
-def test_every_untouched_lab_is_ours_and_every_question_is_guarded(course):
+def test_every_untouched_lab_is_ours_and_every_question_and_task_is_guarded(course):
     folder = Course(course)
     for slug, lab in all_labs().items():
         assert (folder.handout(slug), folder.lab(slug).worth) == (None, lab.points)
@@ -167,6 +194,10 @@ def test_every_untouched_lab_is_ours_and_every_question_is_guarded(course):
         for place in ([cell.id for cell in cells].index(one.cell) for one in lab.questions):
             *_, text = (cell for cell in cells[:place] if cell.cell_type == "markdown")
             assert _edits.GRADED_TEXT.fullmatch(text.id)
+        for place in (place for place, cell in enumerate(cells) if is_answer(cell)):
+            task = cells[place - 1].id
+            is_guarded = _edits.GRADED_TEXT.fullmatch(task) or _edits._TASK.fullmatch(task)
+            assert is_guarded or "starter" in cells[place].metadata.get("tags", ())
 
 
 def test_an_untouched_lab_of_an_earlier_release_is_no_edit(course):

@@ -14,6 +14,7 @@ from classroom.test_platforms import METADATA, NB, OTHER, SLUG, TWO, ZERO, table
 from classroom.test_students import put, zipped
 from own_course import OWN, new_course, scale, with_store
 
+from dsviz.classroom.feedback import framed
 from dsviz.commands.cli import main
 
 TERM = f"""\
@@ -21,6 +22,8 @@ time_zone = "Europe/Berlin"
 steps = [{{ lab = "{SLUG}", due = 2026-10-12 }}, {{ lab = "10-cqrs", due = 2026-10-19 }}]
 """
 RULE = "[late]\npercent_per_day = 5\n"
+EXTENDED = f'[extensions]\nada = {{ "{SLUG}" = 2026-10-14 }}\n'
+SUBMITTED = EXTENDED.replace("extensions", "submitted")
 LATE_ON_CANVAS = {f"okaformira_4101_1_{NB}": TWO, f"lindjonas_LATE_4102_2_{NB}": TWO}
 
 
@@ -94,6 +97,24 @@ def test_a_change_names_the_saved_grades_that_it_outdates(grade):
     assert grade({}, extension("01"))[1]["ada"] == "1"  # it never shortens the time
 
 
+@pytest.mark.parametrize(
+    ("files", "before", "after"),
+    [
+        (attempt("ada", "14-10-00-00"), RULE + EXTENDED, RULE),
+        (attempt("ada", "14-10-00-00"), RULE + EXTENDED, RULE + EXTENDED.replace("14", "13")),
+        ({f"ada/{NB}": TWO}, "", RULE),
+        ({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "12"), RULE + SUBMITTED),
+        (attempt("ada", "12-10-00-00"), RULE, RULE + SUBMITTED),
+    ],
+)
+def test_a_grade_that_was_in_time_only_by_the_old_dates_is_outdated(grade, files, before, after):
+    assert grade(files, before)[:2] == (0, {"ada": "2"})
+    week = attempt("ben", "19-10-00-00", OTHER, "10-cqrs.ipynb")
+    assert grade(week, before, folder="later")[0] == 0
+    status, _, said = grade({}, after, folder="later")
+    assert (status, f"so grade {Path('in').absolute()} again" in said) == (1, True)
+
+
 def test_a_late_attempt_is_not_compared_with_one_that_had_other_points(grade, tmp_path):
     os.chdir(new_course(tmp_path / "fall"))
     saved("roster.csv", canvas((SLUG, "100.00", "")))
@@ -158,4 +179,10 @@ def test_canvas_gets_feedback_under_the_names_and_types_of_the_uploads(grade):
         notebook, packed = map(archive.read, files)
     nbformat.validate(json.loads(notebook))
     assert (b"2 of 10 points" in notebook, b"lindjonas" in notebook) == (True, False)
+    # It asks for no kernel and no trust, and running it erases nothing.
+    opened, shown = nbformat.reads(notebook.decode(), as_version=4), []
+    text, runs = opened.cells
+    assert (opened.metadata.kernelspec.name, text.cell_type, runs.outputs) == ("python3", "raw", [])
+    exec(runs.source, {"display": lambda data, raw: shown.append(data["text/html"])})
+    assert shown == [framed(next(Path("graded/feedback").glob("okafor*")).read_text("utf-8"))]
     assert b"lindjonas" in ZipFile(BytesIO(packed)).read("feedback.html")

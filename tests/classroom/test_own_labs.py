@@ -10,11 +10,11 @@ from classroom.test_students import put
 from labtools import RELEASED, ROOT
 from own_course import NO_SYNC, OWN, STORE, edit, new_course, rewrite, source, with_store
 
-from dsviz import Node
+from dsviz import Client, Network, Node, Op, Scenario, Verdict
 from dsviz.classroom._folder import Course, CourseError, course_in
 from dsviz.commands.cli import main
 from dsviz.grading._declared.labs import program_of
-from dsviz.grading._declared.search import PROGRESS
+from dsviz.grading._declared.search import PROGRESS, _located
 from dsviz.grading.run import run_check
 from dsviz.lesson._lab._grade import grade_of
 
@@ -91,6 +91,27 @@ def test_feedback_lists_handlers_only_if_it_knows_the_moment(course, grade, plac
     assert any("sent “fail”" in event for event in events) == bool(events) == is_listed
 
 
+@pytest.mark.parametrize(
+    ("sentence", "blamed"),
+    [("db failed", {"db"}), ("nobody knows", {"db", "db2"}), ("db2 and db", {"db", "db2"})],
+)
+def test_a_violation_points_at_the_nodes_that_it_names(sentence, blamed):
+    names = {"Node": Node}
+    exec(STORE, names)
+    nodes = {name: names["Store"]() for name in ("db", "db2")}
+    nodes |= {f"to-{to}": Client(operations=[Op("read", "x", to=to)]) for to in [*nodes]}
+    trace = Scenario("Two stores", nodes, 50, Network(5)).run()
+    verdict = _located(Verdict("mine", "violated", sentence, at=5), trace)
+    assert {trace.event(seq).node for seq in verdict.events} == blamed
+
+
+def test_feedback_names_the_definition_that_runs(course, grade):
+    again = "\n    def on_write(self, msg):\n        self.reply(msg, 'ok')\n"
+    events = " ".join(grade(with_store(course, STORE + again))["checks"][0]["report"]["events"])
+    line = (STORE + again).count("\n") - 1
+    assert {*re.findall(r"on_write \(line (\d+)", events)} == {str(line)}
+
+
 def test_one_search_finds_the_violations_of_both_checks(course, grade):
     refuses = NO_SYNC.replace(
         "    def on_read(self, msg):\n",
@@ -101,10 +122,14 @@ def test_one_search_finds_the_violations_of_both_checks(course, grade):
     assert points(grade(with_store(course, refuses))) == {"linearizable": 0, "never refuses": 0}
 
 
-def test_a_broken_rule_cannot_pass_however_little_it_is_worth(course, grade):
+def test_a_broken_rule_cannot_pass_however_little_it_is_worth(course, grade, capsys):
     rewrite(course, OWN, '8, "never refuses": 2', '1, "never refuses": 19')
     result = grade(with_store(course, NO_SYNC))
     assert (result["points"], result["max"], result["passed"]) == (13, 20, False)
+    put(course, {"in/ada/store.ipynb": with_store(course, NO_SYNC)})
+    assert main(["grade", "in", "--quick", "--jobs", "1"]) == 0
+    line = capsys.readouterr().out.splitlines()[0]
+    assert ("13/20  seed" in line, "at most" in line) == (True, False)
 
 
 @pytest.mark.parametrize("instead", ["pass", 'self.reply(msg, "fail")'])

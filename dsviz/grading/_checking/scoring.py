@@ -8,6 +8,9 @@ from dataclasses import replace
 from dsviz._prose import counted
 from dsviz.grading.lab import Check, Lab, Mark, Result, _adjustment, passing
 
+#: How the notes begin that only explain the arithmetic of a grade.
+CAPPED, SCALED = "Your code breaks a rule of the lab", "Your course scales"
+
 
 def scored(
     lab: Lab, marks: Sequence[Mark], answers: Sequence[Mark], run: Callable[[Check], Mark]
@@ -23,10 +26,10 @@ def scored(
     excess = sum(mark.points for mark in (*marks, *answers)) - most
     if excess > 0 and any(mark.breach for mark in marks):
         marks = _adjusted(marks[::-1], -excess)[::-1]
-        notes.append(
-            f"Your code breaks a rule of the lab, so it gets at most {most} points, although it "
-            f"passes checks worth {most + excess}"
-        )
+        cap = f"so it gets at most {most} points, although it passes checks worth {most + excess}"
+        notes.append(f"{CAPPED}, {cap}")
+    if lab._custom.weights:
+        notes.append(f"{SCALED} these {lab.points} points to a total of {lab.worth}")
     return Result(lab.slug, (*marks, *answers), tuple(notes))
 
 

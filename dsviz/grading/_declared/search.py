@@ -1,5 +1,6 @@
 """The properties and the search of a declared lab. The search's sandbox imports this too."""
 
+import re
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -125,10 +126,15 @@ class Rules:
 
 def _located(verdict: Verdict, trace: Trace) -> Verdict:
     """Fill in the time and the events of a violation, for the player and the feedback."""
-    ends = [op.return_ms or trace.duration for op in trace.history() if op.id in verdict.operations]
+    operations = [op for op in trace.history() if op.id in verdict.operations]
+    ends = (op.return_ms or trace.duration for op in operations)
     at = max(ends, default=trace.duration) if verdict.at is None else verdict.at
-    then = (one.seq for one in trace.select(since=at, until=at) if at < trace.duration)
-    return replace(verdict, at=at, events=verdict.events or tuple(then))
+    # Other nodes often act in the same millisecond, and must not be blamed for that.
+    words = {*re.findall(r"[\w-]+", verdict.sentence), *(op.process for op in operations)}
+    nodes = words.intersection(trace.nodes) or trace.nodes
+    then = trace.select(since=at, until=at) if at < trace.duration else []
+    events = tuple(one.seq for one in then if one.node in nodes)
+    return replace(verdict, at=at, events=verdict.events or events)
 
 
 def _doubt(verdict: Verdict) -> str:

@@ -65,7 +65,8 @@ class Outline:
 
     def handler(self, name: str, method: str) -> Method | None:
         """Return the definition that runs when a method of a class is called."""
-        return next((one for one in self.methods(name) if one.node.name == method), None)
+        defined = (one for owner in self.lineage(name) for one in self.own_methods(owner)[::-1])
+        return next((one for one in defined if one.node.name == method), None)
 
     def sender(self, name: str, handler: Method, kind: str) -> tuple[Method, int] | None:
         """Return the method and line that send a kind of message, if only one place can have."""
