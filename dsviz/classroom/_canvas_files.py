@@ -16,7 +16,9 @@ from dsviz.classroom.many import Row
 from dsviz.classroom.packed import is_zip
 from dsviz.classroom.platforms import ANONYMOUS, CANVAS, Submitter
 
-_SHOW = "# Run this cell to replay the failing runs.\ndisplay({!r}, raw=True)"
+# The page is in hexadecimal, or our extension would take its JavaScript for the cell's code.
+_SHOW = """# Run this cell to replay the failing runs.
+display({{"text/html": bytes.fromhex("{}").decode()}}, raw=True)"""
 
 
 def feedback_zips(
@@ -39,7 +41,7 @@ def _as_type_of(name: str, row: Row, page: bytes) -> bytes:
     if ".ipynb" not in name.lower():
         return page if name.endswith(".html") else as_text(row).encode(errors="replace")
     # A stored output would show only in a trusted notebook, and running its cell would erase it.
-    code = _SHOW.format({"text/html": framed(page.decode())})
+    code = _SHOW.format(framed(page.decode()).encode().hex())
     cells = [v4.new_raw_cell(as_text(row), id="a"), v4.new_code_cell(code, id="b", metadata=HIDDEN)]
     notebook = v4.new_notebook(cells=cells, metadata={"kernelspec": KERNEL})
     return str(writes(notebook)).encode(errors="backslashreplace")

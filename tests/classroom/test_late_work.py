@@ -183,6 +183,7 @@ def test_canvas_gets_feedback_under_the_names_and_types_of_the_uploads(grade):
     opened, shown = nbformat.reads(notebook.decode(), as_version=4), []
     text, runs = opened.cells
     assert (opened.metadata.kernelspec.name, text.cell_type, runs.outputs) == ("python3", "raw", [])
+    assert runs.source.count("(") == 3
     exec(runs.source, {"display": lambda data, raw: shown.append(data["text/html"])})
     assert shown == [framed(next(Path("graded/feedback").glob("okafor*")).read_text("utf-8"))]
     assert b"lindjonas" in ZipFile(BytesIO(packed)).read("feedback.html")
