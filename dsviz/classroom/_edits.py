@@ -64,8 +64,8 @@ def require_gradable(theirs: Notebook, ours: Notebook) -> None:
         if is_reworded and (lost := _terms(source_of(cell)) - stated):
             raise _refusal(cell, f"has lost the number or name {next(iter(lost))}")
     for cell in edited:
-        declares = cell["cell_type"] == "code" and "declare_lab(" in source_of(cell)
-        if any(_role(cell)) or declares or not our_rules.issuperset(_rules(cell)):
+        is_marked = re.search(r"declare_lab\(|### BEGIN", source_of(cell))
+        if any(_role(cell)) or is_marked or not our_rules.issuperset(_rules(cell)):
             raise _refusal(cell, "adds a rule, an answer or points")
         if changed := names & _changed_by(cell):
             raise _refusal(cell, f"changes {min(changed)}")

@@ -28,6 +28,7 @@ from dsviz.grading.submission import Submission, content_of, notebook_of, source
 from dsviz.grading.variant import variant
 
 EXAMPLE = Path(__file__).parent / "templates/example_lab.txt"
+_WORTH = "**Your course scales this lab to {} points.** The text and the checks count out of {}."
 
 
 class CourseError(Exception):
@@ -66,14 +67,14 @@ class Course:
 
     def master(self, slug: str) -> Notebook:
         """Return a lab's notebook with its solution, complete and without any output."""
-        return deepcopy(self._read(slug)[1])
+        return _with_worth(deepcopy(self._read(slug)[1]), self.lab(slug))
 
     def handout(self, slug: str) -> Notebook | None:
         """Return a lab for the student package, or None if ours is the same."""
         master = self.master(slug)
         if slug in self._ours:
             ours = _ours(slug)
-            if _edits.digest(master) in {_edits.digest(ours), *_edits.released()}:
+            if _edits.digest(self._read(slug)[1]) in {_edits.digest(ours), *_edits.released()}:
                 if "course" not in master.metadata.dsviz:
                     return None
                 # The text is untouched, so students get this release's.
@@ -82,7 +83,7 @@ class Course:
                 for about in (cell.metadata.get("nbgrader", {}) for cell in ours.cells):
                     if about.get("grade_id") in points:
                         about["points"] = points[about["grade_id"]]
-                master = ours
+                master = _with_worth(ours, self.lab(slug))
         from dsviz.grading.release import cut  # nbgrader is slow to import, and optional
 
         with self._about(slug):
@@ -136,8 +137,10 @@ class Course:
         is_own = path.stem not in self._ours
         if is_own and (problem := why_no_name(path.stem)):
             raise DsvizError(problem)
-        others = (one for one in path.parent.glob("*" if is_own else "*.ipynb") if one != path)
-        if other := next((one for one in others if one.name[0] not in "._"), None):
+        others = path.parent.glob("[!.]*" if is_own else "[!.]*.ipynb*")
+        if other := next(
+            (one for one in others if one != path and one.name != "__pycache__"), None
+        ):
             raise DsvizError(
                 f"a lab is the one notebook {path.name}, so the grader cannot use {other.name}; "
                 'see "A lab of your own" in docs/own-course.md'
@@ -149,6 +152,16 @@ def why_no_name(name: str) -> str:
     if re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9_-]{0,59}", name) and not is_problem(name):
         return ""
     return "a lab's name has up to 60 letters, digits, - and _, and does not begin like P1"
+
+
+def _with_worth(notebook: Notebook, lab: Lab) -> Notebook:
+    """Say that a course has changed the points, because the lab's text states ours."""
+    from nbformat.v4 import new_markdown_cell
+
+    if lab._custom.weights:
+        text = _WORTH.format(lab.worth, lab.points)
+        notebook.cells.insert(1, new_markdown_cell(text, id="dsviz-worth"))
+    return notebook
 
 
 def _ours(slug: str) -> Notebook:

@@ -13,27 +13,29 @@ from dateutil import parser
 from dsviz._prose import counted
 from dsviz.classroom._matching import match
 from dsviz.classroom._moodle_upload import time_columns
+from dsviz.classroom._record import Record
 from dsviz.classroom._term import ByStudent, Term
 from dsviz.classroom.layout import Entry
 from dsviz.classroom.packed import content_at
 from dsviz.classroom.platforms import ANONYMOUS, CANVAS, MOODLE, Submitter, submitter_named
-from dsviz.classroom.roster import NoMatchError, Roster, squashed
+from dsviz.classroom.roster import Roster, squashed
 from dsviz.classroom.work import Late
-from dsviz.errors import DsvizError, _abridged, listed
+from dsviz.errors import DsvizError, _abridged
 
 # A day and a month that are both numbers could be in either order.
 _UNAMBIGUOUS = re.compile(r"(\d{4}-\d\d-\d\d|.*[A-Za-z]{3}.*\d{4}).*\d:\d\d")
 _NO_TIMES = (
     "{term} has a late rule, but nothing says when {lab} was handed in by {who}. Add those times "
-    "under [submitted], or set percent_per_day = 0 and let your platform deduct the points"
+    "under [submitted], or keep only percent_per_day = 0 under [late], and let your platform deduct"
 )
+_SAME_TIME = "This work is new, but has the time of an earlier attempt, so it may be late"
 
 
 class Lateness:
     """`late` has each late attempt by its path, and `remarks` what the instructor should know.
 
-    `others` are students who are known from elsewhere. Raises DsvizError if the late rule cannot
-    be applied, or if the term names a student who does not exist.
+    `times` are those that can be believed. `others` are students who are known from elsewhere.
+    Raises DsvizError if the late rule cannot be applied, or a student of the term does not exist.
     """
 
     def __init__(
@@ -43,10 +45,20 @@ class Lateness:
         exported: Iterable[Entry] = (),
         others: Iterable[Submitter] = (),
         rosters: tuple[Roster | None, Roster | None] = (None, None),
+        record: Record | None = None,
     ) -> None:
         self._term, self._roster = term, rosters[0]
         self._submitters = list(dict.fromkeys(one.submitter for one in entries))
         self._known = {name for one in (*self._submitters, *others) for name in _names(one)}
+        if record and (roster := self._roster):  # the next roster may be another section's
+            record.students |= {
+                squashed(key) for row in roster.rows for _, key in roster._keys(row)
+            }
+            self._known |= record.students
+        self.times: dict[Path, datetime] = {}
+        self._timed: dict[tuple[str, str, str], set[object]] = defaultdict(set)
+        for old in record.results if record else ():
+            self._timed[old.submitter.label, old.row["lab"], old.time].add(old.content)
         self._rows = match(rosters[0], self._submitters, rosters[1]).rows if rosters[0] else {}
         self._unknown: list[tuple[str, DsvizError]] = []
         self._extensions = self._by_label(term.extensions, "extensions")
@@ -64,7 +76,7 @@ class Lateness:
             who = _abridged(list(dict.fromkeys(labels)))
             if term.percent_per_day or term.max_days is not None:
                 raise DsvizError(_NO_TIMES.format(term=term.path, lab=lab, who=who))
-            self.remarks.append(f"{lab} counts as in time for {who}, whose times are unknown.")
+            self.remarks.append(f"{lab} has no time for {who}, so they lose no points.")
 
     def deadline(self, label: str, lab: str) -> datetime:
         """Return when a lab is due for a submitter. A group has its members' longest extension."""
@@ -80,7 +92,15 @@ class Lateness:
         term, submitter = self._term, entry.submitter
         due = self.deadline(submitter.label, entry.lab)
         share = None if term.percent_per_day is None else 0.0
-        if time := self._submitted.get((submitter.label, entry.lab)) or self._time(entry):
+        is_in_doubt = submitter.late or submitter.platform not in (CANVAS, ANONYMOUS)
+        supplied = self._submitted.get((submitter.label, entry.lab)) if is_in_doubt else None
+        if time := self._time(entry) or supplied:
+            # A supplied time, or that of an old worksheet, is good for only one download.
+            same = self._timed.setdefault((submitter.label, entry.lab, str(time)), {entry.root})
+            if same.isdisjoint((entry.root, entry.content)):
+                return Late(_SAME_TIME, None)
+            same.add(entry.content)
+            self.times[entry.path] = time
             # The whole minute counts, so 23:59:30 is in time for 23:59.
             days = ceil((time.timestamp() // 60 - due.timestamp() // 60) / (24 * 60))
             note = f"Handed in on {term.in_words(time)}, {counted(days, 'day')} late"
@@ -91,7 +111,7 @@ class Lateness:
         other = self._assignments.get(Path(submitter.named).parent, entry.lab)
         if other != entry.lab and due < term.due.get(other, due + timedelta(1)):
             return Late(f"Handed in for the later assignment {other}", None)
-        if submitter.late or submitter.platform not in (CANVAS, ANONYMOUS):
+        if is_in_doubt:
             self._untimed[entry.lab].append(submitter.label)
         return Late("Canvas marks this attempt as late", share) if submitter.late else None
 
@@ -117,22 +137,20 @@ class Lateness:
         return found
 
     def _labels_of(self, student: str, table: str) -> set[str]:
-        named, problem = submitter_named(student), "has handed nothing in, and is in no roster"
-        if self._roster:
-            try:
-                row = self._roster.find(named, named.people[0])
-                return {one.label for one, rows in self._rows.items() if row in rows}
-            except NoMatchError as error:
-                problem = f"matches no one row of the roster ({error})"
-        labels = {one.label for one in self._submitters if squashed(student) in _names(one)}
-        mistake = self._term.mistake(f"the student {student!r} {problem}", table, student)
-        if len({one.people for one in self._submitters if one.label in labels}) > 1:
-            raise self._term.mistake(f"{student!r} fits {listed(labels)}", table, student)
+        named = submitter_named(student)
+        rows = self._roster._candidates(named, named.people[0]) if self._roster else set()
+        fitting = [one for one in self._submitters if squashed(student) in _names(one)]
+        if len(rows or {one.people for one in fitting}) > 1:
+            raise self._term.mistake(
+                f"{student!r} fits several students; use an id", table, student
+            )
+        if rows:
+            return {one.label for one, own in self._rows.items() if rows.intersection(own)}
         if squashed(student) not in self._known:
-            if self._roster:
-                raise mistake
+            problem = f"the student {student!r} is in no roster, and no submission has that name"
+            mistake = self._term.mistake(problem, table, student)
             self._unknown += [(lab, mistake) for lab in getattr(self._term, table)[student]]
-        return labels
+        return {one.label for one in fitting}
 
 
 def _names(submitter: Submitter) -> set[str]:

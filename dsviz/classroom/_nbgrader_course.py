@@ -13,12 +13,12 @@ from nbgrader.api import Gradebook
 from nbgrader.converters import NbGraderException
 from nbgrader.exchange.default import ExchangeReleaseAssignment
 from nbgrader.plugins import LateSubmissionPlugin
-from nbgrader.preprocessors import AssignLatePenalties
+from nbgrader.preprocessors import AssignLatePenalties, GetGrades
 
 from dsviz.classroom._folder import Course, CourseError, use
 from dsviz.classroom._lateness import Lateness
 from dsviz.classroom.layout import Entry
-from dsviz.classroom.platforms import submitter_named
+from dsviz.classroom.platforms import Person, Submitter
 from dsviz.classroom.work import Late
 from dsviz.errors import DsvizError
 from dsviz.grading._declared.labs import is_answer
@@ -58,10 +58,12 @@ class Assignment:
                 raise term.mistake("nbgrader_config.py has a late rule too; keep one", "late")
             root = Path(coursedir.root, coursedir.submitted_directory)
             with Gradebook(self._url) as book:
-                known = {*(one.id for one in book.students), *(one.name for one in root.glob("*"))}
+                emails = {one.id: one.email or "" for one in book.students}
+            ids = {*emails, *(one.name for one in root.glob("*"))}
+            known = {id: Submitter(id, (Person(id, (emails.get(id, ""),)),)) for id in ids}
             folders = sorted(root.glob(f"[!.]*/{slug}"))
-            entries = [Entry(submitter_named(f.parent.name), f / slug, slug, root) for f in folders]
-            self._lateness = Lateness(term, entries, others=map(submitter_named, known))
+            entries = [Entry(known[one.parent.name], one / slug, slug, root) for one in folders]
+            self._lateness = Lateness(term, entries, others=known.values())
             self._late = {path.parts[-3]: late for path, late in self._lateness.late.items()}
 
     def late(self, student: str) -> Late | None:
@@ -74,13 +76,16 @@ class Assignment:
         return "" if added == (Custom(), None) else sha256(repr(added).encode()).hexdigest()
 
     def save_dates(self) -> None:
-        """Copy the due date and the extensions to the gradebook, for its pages and its export."""
+        """Copy the term's dates to the gradebook, for its pages, its export and a late plugin."""
         if self._lateness and self.course.term:
             slug, due = self.lab.slug, self.course.term.due[self.lab.slug].astimezone(UTC)
+            times = {path.parts[-3]: t.astimezone(UTC) for path, t in self._lateness.times.items()}
             with Gradebook(self._url) as book:
                 book.find_assignment(slug).duedate = due.replace(tzinfo=None)
                 for one in book.assignment_submissions(slug):
                     one.extension = self._lateness.deadline(one.student.id, slug) - due or None
+                    if time := times.get(one.student.id):
+                        one.timestamp = time.replace(tzinfo=None)
                 book.db.commit()
 
 
@@ -96,6 +101,17 @@ class TermPenalties(AssignLatePenalties):  # type: ignore[misc]
             where = (about[key] for key in ("notebook", "assignment", "student"))
             book.find_submission_notebook(*where).late_submission_penalty = resources[PENALTY]
             book.db.commit()
+        return nb, resources
+
+
+class FeedbackGrades(GetGrades):  # type: ignore[misc]
+    """Shows no negative score. The gradebook has the whole penalty, for points set by hand."""
+
+    def preprocess(self, nb: Any, resources: Any) -> tuple[Any, Any]:
+        """Read the grades for a page of feedback."""
+        nb, resources = super().preprocess(nb, resources)
+        about = resources["nbgrader"]
+        about["score"] = max(0.0, round(about["score"], 2))
         return nb, resources
 
 

@@ -13,7 +13,7 @@ from dsviz._cells.magics import python_of
 from dsviz._cells.side_effects import with_side_effects
 from dsviz._cells.statements import Statement, needed, statements
 from dsviz._prose import counted
-from dsviz.classroom._edits import HIDDEN, Notebook, points_in
+from dsviz.classroom._edits import HIDDEN, Notebook, digest, points_in
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._declared.declaration import VARIABLE, VERSION, declared_by
 from dsviz.grading._declared.labs import SET_UP, is_answer, program_of
@@ -76,6 +76,7 @@ def completed(slug: str, notebook: Notebook) -> Custom:
     texts = (cell.source for cell in notebook.cells if cell.cell_type == "markdown")
     title = [*re.findall(r"(?m)^# (.+)", "\n".join(texts)), slug][0]
     found = {"title": title, "classes": outline.classes} | measured(declaration, classes)
+    found["digest"] = digest({"cells": [{"source": one} for one in program.values()]})
     found = json.loads(json.dumps(found))  # as it is read back from the notebook
     if title == slug:
         notebook.cells.insert(0, new_markdown_cell(f"# {slug}", id="dsviz-title"))
@@ -111,6 +112,8 @@ def _mark_cells(notebook: Notebook) -> None:
         is_locked = cell.metadata.pop("nbgrader", {}).get("locked") or cell is home
         if is_solution and (cell.cell_type != "code" or cell is home):
             raise DsvizError(f"cell {number} cannot be a solution, because students must read it")
+        if cell.source.count("BEGIN SOLUTION") > cell.source.count("END SOLUTION"):
+            raise DsvizError(f"cell {number} has a `### BEGIN SOLUTION` without its END")
         if is_solution:
             name = re.sub(r"[^a-z0-9]+", "-", "".join(["answer-", *_defined_in(cell)[:1]]).lower())
             cell.id = name[:60] if name[:60] not in ids else f"answer-{number}"

@@ -33,6 +33,7 @@ class Graded:
     content: str = ""  # a hash of the notebook
     person: str = ""  # the student, as a roster named them
     course: str = ""  # a hash of the course's points, dates and declaration, as they were then
+    time: str = ""  # when it was handed in, if the lab has a due date
 
 
 class Record:
@@ -41,6 +42,7 @@ class Record:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.results: list[Graded] = []
+        self.students: set[str] = set()  # the names and ids in the rosters of a term
         self.imports = Imports(taken={path.name for path in folder.glob("*")})
         self._replaced: list[Row] = []
         self._hashes: dict[str, str] = {}
@@ -64,6 +66,7 @@ class Record:
         if saved["version"] != VERSION:
             raise DsvizError(f"{self.folder} was written by a later release; upgrade dsviz")
         self.results = [Graded(**one | {"submitter": _submitter(one)}) for one in saved["results"]]
+        self.students = {*saved.get("students", ())}
         self.imports.given = {key: Given(*one) for key, one in saved["given"].items()}
         # A file that was deleted or edited is no longer ours, so its grades are written again.
         self.imports.tables = {
@@ -163,6 +166,7 @@ class Record:
         saved = {
             "version": VERSION,
             "results": [asdict(one) for one in self.results],
+            "students": sorted(self.students),
             "given": self.imports.given,
             "tables": {name: asdict(table) for name, table in self.imports.tables.items()},
             "zips": self.imports.zips,

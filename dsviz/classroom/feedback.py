@@ -154,7 +154,7 @@ def framed(html: str) -> str:
     """Return a page as a part of another one, of which it reaches nothing."""
     return (
         f'<iframe title="Feedback" sandbox="allow-scripts" srcdoc="{escape(html)}" '
-        'style="box-sizing: border-box; width: 100%; height: 90vh; border: 1px solid #ccc"></iframe>'
+        'style="width: calc(100% - 2px); height: 90vh; border: 1px solid #ccc"></iframe>'
     )
 
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from nbconvert.exporters import NotebookExporter
 from nbconvert.exporters.exporter import ResourcesDict
-from nbconvert.preprocessors import ClearMetadataPreprocessor
+from nbconvert.preprocessors import ClearMetadataPreprocessor, CSSHTMLHeaderPreprocessor
 from nbformat.v4 import new_output
 from nbgrader.api import Gradebook
 from nbgrader.converters import GenerateAssignment
@@ -105,7 +105,7 @@ class JudgeExecute(NbGraderPreprocessor):
             unclear = [result]
         if late := assignment.late(about["student"]):
             result = late.applied_to(result)
-            resources[own_course.PENALTY] = result._penalty
+            resources[own_course.PENALTY] = rounded((late.share or 0) * result.max)
             self.log.warning("%s: %s.", about["student"], result.notes[0])
             unclear += [result] * bool(late.share is None and result.points)
         if unclear:
@@ -272,6 +272,7 @@ def configure(c: Any, course: Path, name: str = "dsviz") -> None:
     c.CourseDirectory.root = str(course)
     c.CourseDirectory.course_id = name
     c.CourseDirectory.db_url = f"sqlite:///{course / 'gradebook.db'}"
+    c.CourseDirectory.ignore.append(".*")  # an editor's backup has the solution
     c.ClearSolutions.code_stub = {"python": STUB}
     c.ClearLabSolutions.code_stub = {"python": STUB}
     steps = GenerateAssignment.preprocessors.default_args[0]
@@ -293,6 +294,7 @@ def configure(c: Any, course: Path, name: str = "dsviz") -> None:
     ]
     c.ExchangeFactory.release_feedback = ReleaseFeedback
     c.ExportApp.plugin_class = FinalGrades
+    c.GenerateFeedback.preprocessors = [own_course.FeedbackGrades, CSSHTMLHeaderPreprocessor]
     c.GenerateFeedback.force = True  # or a page keeps its points after you have changed them
     c.LimitOutput.max_lines = 200
     c.JudgeExecute.secret = str(course / "course.secret")

@@ -101,7 +101,7 @@ def _row(gradebook: Gradebook, lab: Any, student: Any, is_final: bool) -> list[o
         timestamp, score, penalty = None, 0.0, 0.0
     else:
         timestamp, score = submission.timestamp, submission.score
-        penalty = submission.late_submission_penalty
+        penalty = min(score, submission.late_submission_penalty)
     who = (student.id, student.last_name, student.first_name, student.email)
-    scores = (score, penalty, max(0.0, round(score - penalty, 2))) if is_final else (None,) * 3
+    scores = (score, penalty, round(score - penalty, 2)) if is_final else (None,) * 3
     return [lab.name, lab.duedate, timestamp, *who, *scores, lab.max_score]

@@ -88,7 +88,7 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
     if course and (term := course.term):
         exported = [one for root in roots for one in found[root]]
         others = [one.submitter for one in exported] + [one.submitter for one in record.results]
-        lateness = Lateness(term, entries, exported, others, (roster, groups))
+        lateness = Lateness(term, entries, exported, others, (roster, groups), record)
         entries = [_by_the_term(one) if one.lab in term.due else one for one in entries]
     # A declaration may have changed since it was handed out.
     if course:
@@ -125,11 +125,11 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
         return 130
 
     rows, complete = outputs.annotated(entries, rows), True
-    results = [
-        Graded(row, one.submitter, os.path.abspath(one.root), one.content, who, stamp)
-        for row, one, who in zip(rows, entries, persons, strict=True)
-        for stamp in [_stamp(course, row, not lateness or lateness.is_punctual(one))]
-    ]
+    results = []
+    for row, one, who in zip(rows, entries, persons, strict=True):
+        root, time = os.path.abspath(one.root), lateness and lateness.times.get(one.path)
+        stamp = _stamp(course, row, not lateness or lateness.is_punctual(one))
+        results.append(Graded(row, one.submitter, root, one.content, who, stamp, str(time or "")))
     earlier = record.other_attempts(results)
     outdated = [one.row for one in _outdated(course, earlier)]
     attempts = [*rows, *(one.row for one in earlier if one.row not in outdated)]

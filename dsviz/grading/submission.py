@@ -18,7 +18,7 @@ from dsviz._cells.magics import python_of
 from dsviz._cells.statements import Statement
 from dsviz._cells.syntax import NOT_PYTHON, tree
 from dsviz.errors import DsvizError, listed
-from dsviz.grading._lab_data.custom import NEEDS_ITS_COURSE
+from dsviz.grading._lab_data.custom import NEEDS_ITS_COURSE, OTHER_VERSION
 from dsviz.grading._notebook.arithmetic import _named_numbers, worked_out
 from dsviz.grading._notebook.cell import Cell
 from dsviz.grading._notebook.check_records import checked_cells
@@ -115,6 +115,8 @@ def submitted(notebook: dict[str, Any], lab: Lab) -> Submission:
         f"cell {label} uses {what}, which is not available to the grader"
         for label, what in found.absent
     ]
+    if _dict(_about(notebook).get("course")).get("measured") not in (None, lab._custom.measured):
+        notes.insert(0, OTHER_VERSION)
     # A cell that cannot be parsed matters if it is graded, or may define something that is missing.
     suspects = [cell for cell in cells if cell.grade_id or found.undefined]
     unparsed = any(not cell.parts and _body(cell.source) is None for cell in suspects)

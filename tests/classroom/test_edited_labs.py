@@ -98,6 +98,19 @@ def test_weights_apply_to_each_graded_cell_and_never_to_a_saved_result(course, c
     assert graded() == (5, 26)
 
 
+@pytest.mark.parametrize("is_reworded", [False, True])
+def test_students_are_told_of_changed_points(course, is_reworded):
+    def told():
+        handout = Course(course).handout(SLUG)
+        return [one.source for one in handout.cells if "scales" in one.source] if handout else []
+
+    edit(course, SLUG, extend("title", " Work in pairs." * is_reworded))
+    assert told() == []
+    scale(course, SLUG, 2)
+    (text,) = told()
+    assert ("to 20 points" in text, "out of 10" in text) == (True, True)
+
+
 def test_explanations_reach_the_students_by_every_route(course):
     said = "Ask in the forum if you are stuck."
     edit(course, SLUG, lambda notebook, _: notebook.cells.insert(2, new_markdown_cell(said)))
@@ -172,6 +185,7 @@ def test_an_edit_that_changes_no_grade_is_accepted(course, change):
         (reword("step-retry", "numbers 0, 1, 2", "numbers 1, 2, 3"), "'step-retry'.* 0,"),
         (reword("step-send", "`self.in_flight`", "`self.sent`"), "'step-send'.*self.in_flight"),
         (remove("step-retry"), "'step-retry'"),
+        (extend("title", "\n### BEGIN SOLUTION\nA note.\n### END SOLUTION"), "'title'"),
         (remove("questions"), "'questions'"),
         (remove("check-numbers"), "'check-numbers'"),
         (append(new_code_cell("Producer.linger = 5", id="mine")), "'mine'"),

@@ -104,7 +104,6 @@ def test_a_change_names_the_saved_grades_that_it_outdates(grade):
         (attempt("ada", "14-10-00-00"), RULE + EXTENDED, RULE + EXTENDED.replace("14", "13")),
         ({f"ada/{NB}": TWO}, "", RULE),
         ({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "12"), RULE + SUBMITTED),
-        (attempt("ada", "12-10-00-00"), RULE, RULE + SUBMITTED),
     ],
 )
 def test_a_grade_that_was_in_time_only_by_the_old_dates_is_outdated(grade, files, before, after):
@@ -153,6 +152,59 @@ def test_canvas_has_no_times_so_the_command_stops_until_it_gets_them(grade):
     known = f'{RULE}[submitted]\n4102 = {{ "{SLUG}" = 2026-10-13T08:00:00 }}'
     assert grade({}, known)[:2] == (0, {"okaformira_4101": "2", "lindjonas_4102": "1.5"})
     assert grade({})[0] == 1
+
+
+def test_a_supplied_time_never_replaces_a_known_one(grade):
+    assert grade(attempt("ada", "12-10-00-00"), RULE + SUBMITTED)[:2] == (0, {"ada": "2"})
+    files = {f"okaformira_4101_1_{NB}": TWO}
+    known = RULE + SUBMITTED.replace("ada", "4101")
+    assert grade(files, known, folder="canvas")[1]["okaformira_4101"] == "2"
+
+
+@pytest.mark.parametrize(
+    ("name", "more", "words"),
+    [
+        (f"lindjonas_LATE_4102_2_{NB}", SUBMITTED.replace("ada", "4102"), ()),
+        (f"ada/{NB}", SUBMITTED.replace("14", "12"), ()),
+        (f"Mira Okafor_6101{FILE}/{NB}", "", ("--roster", "roster.csv")),
+    ],
+)
+def test_new_work_does_not_inherit_the_time_of_an_earlier_attempt(grade, name, more, words):
+    saved("roster.csv", worksheet())
+    assert [grade({name: ZERO}, RULE + more, *words)[0] for _ in range(2)] == [0, 0]
+    for _ in range(2):
+        status, _, said = grade({name: TWO}, RULE + more, *words)
+        assert (status, "has the time of an earlier attempt" in said) == (1, True)
+
+
+def test_new_work_with_a_new_time_is_graded(grade):
+    grade({f"ada/{NB}": ZERO}, RULE + SUBMITTED.replace("14", "11"))
+    assert grade({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "12"))[:2] == (0, {"ada": "2"})
+
+
+def test_the_advice_for_missing_times_works(grade):
+    assert "keep only percent_per_day = 0" in grade(LATE_ON_CANVAS, RULE + "max_days = 3")[2]
+    status, points, said = grade({}, RULE.replace("5", "0"))
+    assert (status, {*points.values()}, "in time" in said) == (0, {"2"}, False)
+
+
+def test_another_sections_extension_is_no_mistake_once_its_roster_has_been_seen(grade):
+    saved("a.csv", [["ID", "Name"], ["ada", "Ada Byron"]])
+    saved("b.csv", [["ID", "Name"], ["ben", "Ben Bit"], ["cy", "Cy Young"]])
+    term, late = RULE + EXTENDED.replace("ada", '"Cy Young"'), attempt("ada", "14-10-00-00")
+    options = ("--max-points", "10", "--roster")
+    assert grade(late, term, *options, "a.csv")[0] == 2
+    assert grade(attempt("ben", "12-10-00-00"), term, *options, "b.csv", folder="b")[0] == 0
+    assert grade(late, term, *options, "a.csv")[:2] == (0, {"ada": "1", "ben": "2"})
+    assert grade(late, term.replace("Young", "Yung"), *options, "a.csv")[0] == 2
+    assert grade(late, term)[0] == 2  # without a roster, that may be Ada's other name
+
+
+def test_a_name_that_fits_two_students_is_a_mistake(grade):
+    saved("a.csv", [["ID", "Name"], ["ada", "Li Wei"], ["ben", "Li Wei"]])
+    term = RULE + EXTENDED.replace("ada", '"Li Wei"')
+    status, _, said = grade(attempt("ada", "12-10-00-00"), term, "--roster", "a.csv")
+    assert (status, "line 6: 'Li Wei' fits several" in said) == (2, True)
 
 
 def test_a_student_cannot_supply_a_time(grade):

@@ -239,6 +239,7 @@ def test_a_course_among_the_submissions_is_never_run(course, capsys):
         ("self.data.get(", "self.date.get(", "the solution fails without faults"),
         ('self.reply(msg, "ok"', 'self.reply(msg, "fail"', "no operation succeeds"),
         ("def never", "### BEGIN SOLUTON\n### END SOLUTION\ndef never", "is misspelled"),
+        ("END SOLUTION\n\n    def on_read", "\n    def on_read", "cell 3 has a `### BEGIN"),
         ("def never", "# begin solution\ndef never", "is misspelled"),
         ('("x", 15)', '("x", __import__("random").random())', "do not repeat"),
         ('"ok", "No request', '"fine", "No request', "the status 'fine'"),
@@ -261,6 +262,37 @@ def test_a_lab_with_a_mistake_gets_one_message(course, old, new, said):
         Course(course).try_out(OWN, thorough=False)
     else:
         assert said in refusal(course)
+
+
+@pytest.mark.parametrize(
+    ("slug", "name"),
+    [(OWN, "_solution.py"), (OWN, "_old.ipynb"), ("04-quorum", "04-quorum.ipynb.bak")],
+)
+def test_another_file_that_may_have_the_solution_is_refused(course, slug, name):
+    put(course, {"source/04-quorum/figure.png": b""})
+    Course(course).lab(slug)
+    put(course / "source" / slug, {name: "x"})
+    with pytest.raises(CourseError, match=f"cannot use {name}"):
+        Course(course).lab(slug)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "code", "expected"),
+    [
+        ("Store(Node):", "Store(Node):\n    limit = 5\n", STORE, (0, True)),
+        ('("x", 15)', '("x", 16)', NO_SYNC, (2, None)),
+        ("Write a server", "Build a server", "", (0, None)),
+    ],
+)
+def test_only_a_zero_for_another_declaration_needs_a_review(
+    course, grade, old, new, code, expected
+):
+    text = with_store(course, code)
+    rewrite(course, OWN, old, new)
+    if "limit" in new:
+        rewrite(course, OWN, "Store()", "Store(limit=9)")
+    result = grade(text)
+    assert (result["points"], result.get("needs_review")) == expected
 
 
 def test_a_solution_that_is_only_partly_marked_is_found(course):

@@ -1,6 +1,7 @@
 """A term with an extension, a late attempt, an edited lab and a lab of its own, by every route."""
 
 import json
+import re
 from pathlib import Path
 from zipfile import ZipFile
 
@@ -11,7 +12,19 @@ from classroom.test_student_package import install, python
 from classroom.test_students import put
 from labtools import ROOT
 from nbformat.v4 import new_markdown_cell
-from own_course import NO_SYNC, OWN, STORE, answered, edit, new_course, scale, with_store
+from nbgrader.api import Gradebook
+from own_course import (
+    NO_SYNC,
+    OWN,
+    STORE,
+    answered,
+    edit,
+    new_course,
+    rewrite,
+    scale,
+    source,
+    with_store,
+)
 
 from dsviz.grading.submission import read_submission
 
@@ -79,6 +92,48 @@ def test_grade_and_nbgrader_give_the_same_grades(course):
     assert "keep one" in command(course, "nbgrader", "autograde", SLUG, status=1)
 
 
+def test_the_late_rule_applies_to_points_that_are_set_by_hand(course):
+    def after(points):
+        with Gradebook(f"sqlite:///{course / 'gradebook.db'}") as book:
+            book.find_grade("check-all", SLUG, SLUG, ADA).manual_score = points
+            book.db.commit()
+        command(course, "nbgrader", "generate_feedback", SLUG)
+        page = (course / f"feedback/{ADA}/{SLUG}/{SLUG}.html").read_text("utf-8")
+        return exported(course)[ADA, SLUG], float(re.search(r"Score: (\S+) / 10", page)[1])
+
+    hand_in(course, ADA, SLUG, TWO, 4)  # which costs 3 points, and it has only 2
+    hand_in(course, BEN, SLUG, TWO, 4)
+    command(course, "nbgrader", "generate_assignment", SLUG)
+    command(course, "nbgrader", "autograde", SLUG)
+    assert (after(None), after(8)) == ((0, 0), (7, 7))
+
+
+def test_nbgrader_knows_email_addresses_and_gives_a_plugin_the_supplied_times(course):
+    term = TERM.partition("[late]")[0] + f'[submitted]\n"b@example.edu" = {{ {SLUG} = 2027-02-03 }}'
+    (course / "course.toml").write_text(term, "utf-8")
+    with open(course / "nbgrader_config.py", "a", encoding="utf-8") as file:
+        file.write('c.LateSubmissionPlugin.penalty_method = "zero"\n')
+    hand_in(course, ADA, SLUG, TWO, 1)
+    put(course, {f"submitted/{BEN}/{SLUG}/{SLUG}.ipynb": TWO})
+    command(course, "nbgrader", "db", "student", "add", BEN, "--email", "b@example.edu")
+    command(course, "nbgrader", "generate_assignment", SLUG)
+    command(course, "nbgrader", "autograde", SLUG)
+    assert exported(course) == {(ADA, SLUG): 2, (BEN, SLUG): 0}
+    assert command(course, "nbgrader", "autograde", SLUG).count("Skipping existing") == 2
+
+
+def test_work_on_an_earlier_version_of_a_lab_is_never_given_0_by_itself(course):
+    hand_in(course, ADA, OWN, with_store(course, STORE), 15)
+    rewrite(course, OWN, "Store", "KV")
+    hand_in(course, BEN, OWN, with_store(course, ""), 15)
+    said = command(course, "dsviz", "grade", "submitted", status=1)
+    assert ("another version of the lab" in said, f"by hand: {ADA} ({OWN})." in said) == (True,) * 2
+    command(course, "nbgrader", "generate_assignment", OWN)
+    command(course, "nbgrader", "autograde", OWN)
+    said = command(course, "nbgrader", "export", status=1)
+    assert (f"{ADA} has no score" in said, f"{BEN} has no score" in said) == (True, False)
+
+
 def test_the_package_has_the_term_but_no_solution_and_no_extension(course, tmp_path):
     def built():
         command(course, "dsviz", "student-package", "handout")
@@ -107,7 +162,10 @@ def test_the_package_has_the_term_but_no_solution_and_no_extension(course, tmp_p
 def test_nbgrader_releases_only_what_it_will_grade(course, tmp_path):
     (tmp_path / "exchange").mkdir()
     release = ("nbgrader", "release_assignment", OWN, f"--Exchange.root={tmp_path / 'exchange'}")
+    backups = (f".~{OWN}.ipynb", f".{OWN}.ipynb.swp", ".git/solution", "__pycache__/a.pyc")
+    put(course / "source" / OWN, dict.fromkeys(backups, source(course, OWN).read_bytes()))
     command(course, "nbgrader", "generate_assignment", OWN)
+    assert [one.name for one in (course / "release" / OWN).rglob("*")] == [f"{OWN}.ipynb"]
     command(course, *release)
     edit(course, OWN, lambda notebook, _: notebook.cells[0].update(source="# Another task"))
     assert "has changed" in command(course, *release, "--force", status=1)

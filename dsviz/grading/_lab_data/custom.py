@@ -9,6 +9,8 @@ NEEDS_ITS_COURSE = (
     "this notebook is from a course with its own labs, points or dates, so grade it in that "
     "course's folder, or with its student package"
 )
+#: Without any points, such a notebook needs a review: it may be right for what was handed out.
+OTHER_VERSION = "this notebook is from another version of the lab than the one that graded it"
 
 
 @dataclass(frozen=True)
