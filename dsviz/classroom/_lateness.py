@@ -42,22 +42,23 @@ class Lateness:
         self,
         term: Term,
         entries: Sequence[Entry],
-        exported: Iterable[Entry] = (),
+        exported: Sequence[Entry] = (),
         others: Iterable[Submitter] = (),
         rosters: tuple[Roster | None, Roster | None] = (None, None),
         record: Record | None = None,
     ) -> None:
         self._term, self._roster = term, rosters[0]
         self._submitters = list(dict.fromkeys(one.submitter for one in entries))
-        self._known = {name for one in (*self._submitters, *others) for name in _names(one)}
-        if record and (roster := self._roster):  # the next roster may be another section's
-            record.students |= {
-                squashed(key) for row in roster.rows for _, key in roster._keys(row)
-            }
-            self._known |= record.students
+        earlier = record.results if record else []
+        seen = [one.submitter for one in exported] + [one.submitter for one in earlier]
+        self._known = {name for one in (*self._submitters, *others, *seen) for name in _names(one)}
+        if record and (roster := self._roster):  # earlier rosters have the other sections
+            names = {squashed(key) for row in roster.rows for _, key in roster._keys(row)}
+            self._known |= record.students - names
+            record.students |= names
         self.times: dict[Path, datetime] = {}
         self._timed: dict[tuple[str, str, str], set[object]] = defaultdict(set)
-        for old in record.results if record else ():
+        for old in earlier:
             self._timed[old.submitter.label, old.row["lab"], old.time].add(old.content)
         self._rows = match(rosters[0], self._submitters, rosters[1]).rows if rosters[0] else {}
         self._unknown: list[tuple[str, DsvizError]] = []

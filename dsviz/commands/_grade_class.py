@@ -87,8 +87,7 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
     lateness = None
     if course and (term := course.term):
         exported = [one for root in roots for one in found[root]]
-        others = [one.submitter for one in exported] + [one.submitter for one in record.results]
-        lateness = Lateness(term, entries, exported, others, (roster, groups), record)
+        lateness = Lateness(term, entries, exported, (), (roster, groups), record)
         entries = [_by_the_term(one) if one.lab in term.due else one for one in entries]
     # A declaration may have changed since it was handed out.
     if course:

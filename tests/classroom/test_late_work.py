@@ -197,6 +197,9 @@ def test_another_sections_extension_is_no_mistake_once_its_roster_has_been_seen(
     assert grade(attempt("ben", "12-10-00-00"), term, *options, "b.csv", folder="b")[0] == 0
     assert grade(late, term, *options, "a.csv")[:2] == (0, {"ada": "1", "ben": "2"})
     assert grade(late, term.replace("Young", "Yung"), *options, "a.csv")[0] == 2
+    saved("a.csv", [["ID", "Name", "Email"], ["ada", "Ada Byron", "ab@example.edu"]])
+    mistyped = RULE + EXTENDED.replace("ada", '"a.b@example.edu"')
+    assert grade(late, mistyped, *options, "a.csv")[0] == 2
     assert grade(late, term)[0] == 2  # without a roster, that may be Ada's other name
 
 

@@ -390,6 +390,14 @@ def test_a_stored_record_opens_whole(grade):
     assert record.imports.given == {f"{SLUG} Okafor, Mira (4101)": (HEADING, "4", "")}
 
 
+def test_a_stored_record_with_a_late_attempt_opens_whole():
+    put(Path("graded"), {_record.FILE: (ROOT / "tests/released/record-2.json").read_bytes()})
+    record = _record.Record(Path("graded"))
+    (late,) = record.results
+    assert (late.row["points"], late.row["penalty"], len(late.course)) == (1.1, 3.9, 64)
+    assert (late.time, record.students, len(record.imports.given)) == ("", set(), 1)
+
+
 @pytest.mark.parametrize(("text", "said"), [("{", "is damaged"), ('{"version": 2}', "upgrade")])
 def test_a_record_that_cannot_be_read_is_left_alone(text, said, grade):
     status, printed = grade({f"graded/{_record.FILE}": text, "in/ada.ipynb": ZERO}, "in")
