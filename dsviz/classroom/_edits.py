@@ -27,7 +27,8 @@ RELEASED = Path(__file__).with_name("released_solutions.txt")
 GRADED_TEXT = re.compile("rules|questions(-choice)?|estimate-text|interface|toolkit|twist")
 _RULE = re.compile(r"^> \*\*Rule \d.*", re.MULTILINE)
 _TASK = re.compile("(step|task)-.*|design-text")
-_COMMENT = re.compile(r"\s*#(?!##)")  # three signs mark a solution
+# Three signs mark a solution, and a sign that a quote follows may be in a string.
+_COMMENT = re.compile(r"""^\s*#(?!##).*|\s#(?!##)(\w'\w|[^"'])*+$""")
 _INSTEAD = (
     "Restore the original, and put explanations into cells of their own. To ask for something "
     'else, see "A lab of your own" in docs/own-course.md'
@@ -83,7 +84,7 @@ def _essence(cell: Any) -> tuple[object, ...]:
     about, lines = cell["metadata"], source_of(cell).splitlines()
     if cell["cell_type"] != "code":
         return *source_of(cell).split(), _role(cell)
-    code = [line.rstrip() for line in lines if line.strip() and not _COMMENT.match(line)]
+    code = filter(None, (_COMMENT.sub("", line).rstrip() for line in lines))
     name = about.get("nbgrader", {}).get("grade_id") if any(_role(cell)) else ""
     tags = {"starter", "design"}.intersection(about.get("tags", ()))
     return *code, name, _role(cell), *sorted(tags), *about.get("stub", ())

@@ -54,16 +54,16 @@ class Course:
         return self._read(slug)[0]
 
     def stamp(self, slug: str, is_punctual: bool) -> str:
-        """Return a hash of what the course adds to a grade, or "" if it adds nothing."""
-        added: list[object] = [self.lab(slug)._custom]
-        if (term := self.term) and slug in term.due:
-            extended, times = (
-                {student: own[slug] for student, own in table.items() if slug in own}
-                for table in (term.extensions, term.submitted)
-            )
-            rule = term.percent_per_day, term.max_days, extended
-            added += [term.due[slug], times, is_punctual or rule]
-        return "" if added == [Custom()] else sha256(repr(added).encode()).hexdigest()
+        """Return a hash of what the course adds to a grade, and after a space one of its times."""
+        custom, term = self.lab(slug)._custom, self.term
+        if not term or slug not in term.due:
+            return "" if custom == Custom() else hashed([custom])
+        extended, times = (
+            {student: own[slug] for student, own in table.items() if slug in own}
+            for table in (term.extensions, term.submitted)
+        )
+        rule = not is_punctual and (term.percent_per_day, term.max_days, extended)
+        return hashed([custom, term.due[slug], rule]) + (f" {hashed(times)}" if rule else "")
 
     def master(self, slug: str) -> Notebook:
         """Return a lab's notebook with its solution, complete and without any output."""
@@ -145,6 +145,11 @@ class Course:
                 f"a lab is the one notebook {path.name}, so the grader cannot use {other.name}; "
                 'see "A lab of your own" in docs/own-course.md'
             )
+
+
+def hashed(value: object) -> str:
+    """Return a hash of plain data."""
+    return sha256(repr(value).encode()).hexdigest()
 
 
 def why_no_name(name: str) -> str:

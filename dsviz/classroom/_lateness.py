@@ -2,7 +2,7 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime, timedelta
 from math import ceil, inf
@@ -13,7 +13,6 @@ from dateutil import parser
 from dsviz._prose import counted
 from dsviz.classroom._matching import match
 from dsviz.classroom._moodle_upload import time_columns
-from dsviz.classroom._record import Record
 from dsviz.classroom._term import ByStudent, Term
 from dsviz.classroom.layout import Entry
 from dsviz.classroom.packed import content_at
@@ -30,11 +29,15 @@ _NO_TIMES = (
 )
 _SAME_TIME = "This work is new, but has the time of an earlier attempt, so it may be late"
 
+#: By student and lab, the time that was believed for each notebook's hash.
+History = Mapping[tuple[str, str], Mapping[str, str]]
+
 
 class Lateness:
     """`late` has each late attempt by its path, and `remarks` what the instructor should know.
 
-    `times` are those that can be believed. `others` are students who are known from elsewhere.
+    `times` are those that can be believed, with a zone only if their source has one. `others` are
+    students who are known from elsewhere.
     Raises DsvizError if the late rule cannot be applied, or a student of the term does not exist.
     """
 
@@ -42,24 +45,18 @@ class Lateness:
         self,
         term: Term,
         entries: Sequence[Entry],
-        exported: Sequence[Entry] = (),
-        others: Iterable[Submitter] = (),
+        others: Iterable[Submitter],
+        history: History,
+        exported: Iterable[Entry] = (),
         rosters: tuple[Roster | None, Roster | None] = (None, None),
-        record: Record | None = None,
     ) -> None:
-        self._term, self._roster = term, rosters[0]
+        self._term, self._roster, self._history = term, rosters[0], history
         self._submitters = list(dict.fromkeys(one.submitter for one in entries))
-        earlier = record.results if record else []
-        seen = [one.submitter for one in exported] + [one.submitter for one in earlier]
-        self._known = {name for one in (*self._submitters, *others, *seen) for name in _names(one)}
-        if record and (roster := self._roster):  # earlier rosters have the other sections
-            names = {squashed(key) for row in roster.rows for _, key in roster._keys(row)}
-            self._known |= record.students - names
-            record.students |= names
+        self._known = {name for one in (*self._submitters, *others) for name in _names(one)}
         self.times: dict[Path, datetime] = {}
-        self._timed: dict[tuple[str, str, str], set[object]] = defaultdict(set)
-        for old in earlier:
-            self._timed[old.submitter.label, old.row["lab"], old.time].add(old.content)
+        new = (one for one in entries if one.content not in history.get(_pair(one), ()))
+        self._has_new_work = {*map(_pair, new)}
+        self._downloads: dict[object, Path] = {}
         self._rows = match(rosters[0], self._submitters, rosters[1]).rows if rosters[0] else {}
         self._unknown: list[tuple[str, DsvizError]] = []
         self._extensions = self._by_label(term.extensions, "extensions")
@@ -85,23 +82,31 @@ class Lateness:
 
     def is_punctual(self, entry: Entry) -> bool:
         """Whether an attempt is known to be in time, whatever the late rule and the extensions."""
-        label, lab = entry.submitter.label, entry.lab
-        is_special = (label, lab) in self._extensions or label in self._untimed.get(lab, ())
-        return not is_special and entry.path not in self.late
+        is_special = _pair(entry) in self._extensions or _pair(entry) in self._submitted
+        is_untimed = entry.submitter.label in self._untimed.get(entry.lab, ())
+        return not (is_special or is_untimed or entry.path in self.late)
+
+    def _believed(self, entry: Entry, stated: datetime, is_supplied: bool) -> datetime | None:
+        """Return when a notebook was first handed in, or None if its time is an older attempt's."""
+        earlier = self._history.get(pair := _pair(entry), {})
+        download = self._downloads.setdefault((pair, stated), entry.root)
+        is_taken = str(stated) in earlier.values() or download != entry.root
+        if entry.content not in earlier:
+            return None if is_taken else stated
+        if is_supplied and not is_taken and pair not in self._has_new_work:  # it was corrected
+            return stated
+        return min(stated, datetime.fromisoformat(earlier[entry.content]), key=self._term.zoned)
 
     def _late(self, entry: Entry) -> Late | None:
         term, submitter = self._term, entry.submitter
         due = self.deadline(submitter.label, entry.lab)
         share = None if term.percent_per_day is None else 0.0
         is_in_doubt = submitter.late or submitter.platform not in (CANVAS, ANONYMOUS)
-        supplied = self._submitted.get((submitter.label, entry.lab)) if is_in_doubt else None
-        if time := self._time(entry) or supplied:
-            # A supplied time, or that of an old worksheet, is good for only one download.
-            same = self._timed.setdefault((submitter.label, entry.lab, str(time)), {entry.root})
-            if same.isdisjoint((entry.root, entry.content)):
+        own = self._time(entry)
+        if stated := own or (self._submitted.get(_pair(entry)) if is_in_doubt else None):
+            if not (believed := self._believed(entry, stated, is_supplied=not own)):
                 return Late(_SAME_TIME, None)
-            same.add(entry.content)
-            self.times[entry.path] = time
+            self.times[entry.path], time = believed, term.zoned(believed)
             # The whole minute counts, so 23:59:30 is in time for 23:59.
             days = ceil((time.timestamp() // 60 - due.timestamp() // 60) / (24 * 60))
             note = f"Handed in on {term.in_words(time)}, {counted(days, 'day')} late"
@@ -125,8 +130,7 @@ class Lateness:
             text = _collected(entry)
         with suppress(ValueError, OverflowError):
             if _UNAMBIGUOUS.match(text):
-                time = parser.parse(text)
-                return time if time.tzinfo else time.replace(tzinfo=self._term.zone)
+                return parser.parse(text)
         return None
 
     def _by_label(self, times: ByStudent, table: str) -> dict[tuple[str, str], datetime]:
@@ -148,10 +152,14 @@ class Lateness:
         if rows:
             return {one.label for one, own in self._rows.items() if rows.intersection(own)}
         if squashed(student) not in self._known:
-            problem = f"the student {student!r} is in no roster, and no submission has that name"
+            problem = f"the student {student!r} is in no roster or submission so far"
             mistake = self._term.mistake(problem, table, student)
             self._unknown += [(lab, mistake) for lab in getattr(self._term, table)[student]]
         return {one.label for one in fitting}
+
+
+def _pair(entry: Entry) -> tuple[str, str]:
+    return entry.submitter.label, entry.lab
 
 
 def _names(submitter: Submitter) -> set[str]:

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import UTC
-from hashlib import sha256
 from pathlib import Path
 from typing import Any
 
@@ -15,10 +14,11 @@ from nbgrader.exchange.default import ExchangeReleaseAssignment
 from nbgrader.plugins import LateSubmissionPlugin
 from nbgrader.preprocessors import AssignLatePenalties, GetGrades
 
-from dsviz.classroom._folder import Course, CourseError, use
+from dsviz.classroom._folder import Course, CourseError, hashed, use
 from dsviz.classroom._lateness import Lateness
 from dsviz.classroom.layout import Entry
 from dsviz.classroom.platforms import Person, Submitter
+from dsviz.classroom.resubmissions import digest_of, times_of
 from dsviz.classroom.work import Late
 from dsviz.errors import DsvizError
 from dsviz.grading._declared.labs import is_answer
@@ -51,6 +51,7 @@ class Assignment:
         self.course, self.lab, self._url = course, course.lab(slug), coursedir.db_url
         self._lateness: Lateness | None = None
         self._late: dict[str, Late] = {}
+        self.times: dict[str, dict[str, str]] = {}  # by student, and by the hash of their work
         rule = AssignLatePenalties(config=config).plugin_class(config=config)
         self._has_plugin = type(rule) is not LateSubmissionPlugin or rule.penalty_method != "none"
         if (term := course.term) and slug in term.due:
@@ -61,9 +62,17 @@ class Assignment:
                 emails = {one.id: one.email or "" for one in book.students}
             ids = {*emails, *(one.name for one in root.glob("*"))}
             known = {id: Submitter(id, (Person(id, (emails.get(id, ""),)),)) for id in ids}
-            folders = sorted(root.glob(f"[!.]*/{slug}"))
-            entries = [Entry(known[one.parent.name], one / slug, slug, root) for one in folders]
-            self._lateness = Lateness(term, entries, others=known.values())
+            work = {
+                one.parent.name: one / f"{slug}.ipynb" for one in sorted(root.glob(f"[!.]*/{slug}"))
+            }
+            entries = [
+                Entry(known[id], one, slug, root, digest_of(one)) for id, one in work.items()
+            ]
+            self.times = {id: times_of(coursedir, one) for id, one in work.items()}
+            history = {(id, slug): own for id, own in self.times.items()}
+            self._lateness = Lateness(term, entries, known.values(), history)
+            for one in (one for one in entries if one.path in self._lateness.times):
+                self.times[one.submitter.label][one.content] = str(self._lateness.times[one.path])
             self._late = {path.parts[-3]: late for path, late in self._lateness.late.items()}
 
     def late(self, student: str) -> Late | None:
@@ -73,19 +82,19 @@ class Assignment:
     def stamp(self, student: str) -> str:
         """Return a hash of what the course adds to a student's grade, or "" if it adds nothing."""
         added = self.lab._custom, self._late.get(student)
-        return "" if added == (Custom(), None) else sha256(repr(added).encode()).hexdigest()
+        return "" if added == (Custom(), None) else hashed(added)
 
     def save_dates(self) -> None:
         """Copy the term's dates to the gradebook, for its pages, its export and a late plugin."""
-        if self._lateness and self.course.term:
-            slug, due = self.lab.slug, self.course.term.due[self.lab.slug].astimezone(UTC)
-            times = {path.parts[-3]: t.astimezone(UTC) for path, t in self._lateness.times.items()}
+        if self._lateness and (term := self.course.term):
+            slug, due = self.lab.slug, term.due[self.lab.slug].astimezone(UTC)
+            times = {path.parts[-3]: time for path, time in self._lateness.times.items()}
             with Gradebook(self._url) as book:
                 book.find_assignment(slug).duedate = due.replace(tzinfo=None)
                 for one in book.assignment_submissions(slug):
                     one.extension = self._lateness.deadline(one.student.id, slug) - due or None
                     if time := times.get(one.student.id):
-                        one.timestamp = time.replace(tzinfo=None)
+                        one.timestamp = term.zoned(time).astimezone(UTC).replace(tzinfo=None)
                 book.db.commit()
 
 

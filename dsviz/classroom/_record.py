@@ -15,8 +15,9 @@ from typing import Any
 from dsviz._files import private_folder, write_atomically
 from dsviz.classroom._imports import Given, Imports, Table
 from dsviz.classroom.layout import Entry
-from dsviz.classroom.many import Row, files_of
+from dsviz.classroom.many import Row, files_of, is_set_by_hand
 from dsviz.classroom.platforms import Person, Submitter, submitter_named
+from dsviz.classroom.roster import Roster, squashed
 from dsviz.errors import DsvizError
 
 FILE, VERSION = "record.json", 1
@@ -109,6 +110,30 @@ class Record:
             for part in reversed(Path(root).parts):
                 label = f"{part}/{label}" if label in taken else label
         return entry._replace(submitter=replace(entry.submitter, label=label))
+
+    def others(self, roster: Roster | None) -> list[Submitter]:
+        """Remember a roster, and return the earlier submitters and the other sections' students."""
+        names = {squashed(k) for row in roster.rows for _, k in roster._keys(row)} if roster else ()
+        self.students.update(names)
+        elsewhere = map(submitter_named, self.students.difference(names)) if roster else ()
+        return [*(one.submitter for one in self.results), *elsewhere]
+
+    def times(self) -> dict[tuple[str, str], dict[str, str]]:
+        """Return when each notebook was handed in, by student and lab."""
+        times: dict[tuple[str, str], dict[str, str]] = {}
+        for one in (one for one in self.results if one.time):
+            times.setdefault(_pair(one), {})[one.content] = one.time
+        return times
+
+    def to_repeat(self, outdated: Sequence[Graded]) -> list[tuple[str, str]]:
+        """Return the labs and folders of these results, unless repeating them would not help."""
+        current = [one for one in self.results if one not in outdated]
+        replaced = {(_pair(one), one.root) for one in current}
+        settled = {_pair(one) for one in current if is_set_by_hand(one.row)}
+        left = (
+            r for r in outdated if _pair(r) not in settled and (_pair(r), r.root) not in replaced
+        )
+        return sorted({(one.row["lab"], one.root) for one in left})
 
     def other_attempts(self, results: Sequence[Graded]) -> list[Graded]:
         """Return the earlier results that late ones compete with, and so must not replace."""

@@ -60,6 +60,11 @@ class Term:
             problem = 'a date needs a known time zone, as in time_zone = "America/New_York"'
             raise self.mistake(problem, "time_zone") from None
 
+    def zoned(self, moment: datetime) -> datetime:
+        """Return a time with the term's zone, unless it has its own."""
+        zone = self.zone
+        return moment if moment.tzinfo else moment.replace(tzinfo=zone)
+
     def in_words(self, moment: datetime) -> str:
         """Return a time as the class reads it."""
         local = moment.astimezone(self.zone)
@@ -113,5 +118,4 @@ class Term:
             problem = "write a date without quotes, as 2027-02-01 or 2027-02-01T17:00:00"
             raise self.mistake(problem, *place)
         moment = value if isinstance(value, datetime) else datetime.combine(value, time(23, 59))
-        zone = self.zone
-        return moment if moment.tzinfo else moment.replace(tzinfo=zone)
+        return self.zoned(moment)

@@ -160,7 +160,7 @@ class SubmissionExporter(NotebookExporter):
                 self.log.warning("These grades are a preview, which `nbgrader export` leaves out.")
             for notebooks in self.parent.assignments.values():
                 notebook = Path(notebooks[0])
-                added = self._added(notebook)
+                added = self.assignments[notebook.parent.name].stamp(notebook.parent.parent.name)
                 forget_if_changed(self.parent.coursedir, notebook, judge, self.parent.force, added)
 
     def _ready(self) -> dict[str, own_course.Assignment]:
@@ -181,21 +181,18 @@ class SubmissionExporter(NotebookExporter):
             assignment.save_dates()
         return assignments
 
-    def _added(self, notebook: Path) -> str:
-        return self.assignments[notebook.parent.name].stamp(notebook.parent.parent.name)
-
     def from_filename(
         self, filename: str, resources: ResourcesDict | None = None, **kw: Any
     ) -> tuple[str, ResourcesDict]:
         """Return what nbgrader writes: first its copy of a submission, then the graded one."""
         course, about = self.parent.coursedir, resources["nbgrader"]
         handed_in = _submitted(course, about)
+        lab = self.assignments[about["assignment"]]
         if not getattr(self.parent, "_sanitizing", False):
             graded, resources = super().from_filename(filename, resources=resources, **kw)
             needs_review = bool(resources.get(_NEEDS_REVIEW))
-            added = self._added(handed_in)
-            return stamped(graded, course, handed_in, self._judge, needs_review, added), resources
-        master = self.assignments[about["assignment"]].course.master(about["assignment"])
+            return stamped(graded, course, handed_in, self._judge, needs_review, lab), resources
+        master = lab.course.master(about["assignment"])
         try:
             shown = next(iter(_counting(handed_in)[0]))
         except DsvizError:

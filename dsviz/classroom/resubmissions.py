@@ -25,6 +25,7 @@ from dsviz.grading._fingerprint import fingerprint
 _STAMP = "dsviz_graded"  # a hash of all that the grade depends on
 _WORK = "dsviz_submitted"  # a hash of the student's notebooks alone
 _ADDED = "dsviz_course"  # a hash of what the course adds: a declaration, weights or a penalty
+_TIMES = "dsviz_times"  # by such a hash of the work, when it was handed in
 _IS_PREVIEW = "dsviz_preview"
 _NEEDS_REVIEW = "dsviz_needs_review"  # also in nbgrader's resources
 
@@ -46,7 +47,7 @@ def forget_if_changed(course: Any, notebook: Path, judge: Any, force: bool, adde
 
 def why_not_final(course: Any, notebook: Path, added: str) -> str:
     """Say why the gradebook's score for a submission does not count yet, or return ""."""
-    metadata, work = _metadata(course, notebook), _digest(notebook)
+    metadata, work = _metadata(course, notebook), digest_of(notebook)
     autograde = f"`nbgrader autograde {notebook.parent.name}`"
     if _STAMP not in metadata or metadata.get(_WORK, work) != work:  # older grades have no _WORK
         return f"this submission has not been graded. Run {autograde}"
@@ -57,6 +58,11 @@ def why_not_final(course: Any, notebook: Path, added: str) -> str:
     if _awaits_review(course, notebook, metadata):
         return "the grade needs a review. Set the points in the formgrader, and clear the flag"
     return ""
+
+
+def times_of(course: Any, notebook: Path) -> dict[str, str]:
+    """Return the times of a student's earlier attempts."""
+    return dict(_metadata(course, notebook).get(_TIMES, {}))
 
 
 def _metadata(course: Any, notebook: Path) -> dict[str, Any]:
@@ -82,14 +88,15 @@ def _awaits_review(course: Any, notebook: Path, metadata: dict[str, Any]) -> boo
 
 
 def stamped(
-    graded: str, course: Any, notebook: Path, judge: Any, needs_review: bool, added: str
+    graded: str, course: Any, notebook: Path, judge: Any, needs_review: bool, assignment: Any
 ) -> str:
     """Return a graded notebook that records what its grade depends on."""
     data = json.loads(graded)
     data["metadata"] |= {
         _STAMP: _stamp(course, notebook, judge),
-        _WORK: _digest(notebook),
-        _ADDED: added,
+        _WORK: digest_of(notebook),
+        _ADDED: assignment.stamp(student := notebook.parent.parent.name),
+        _TIMES: assignment.times.get(student, {}),
         _IS_PREVIEW: not judge.thorough,
         _NEEDS_REVIEW: needs_review,
     }
@@ -97,7 +104,7 @@ def stamped(
 
 
 def _stamp(course: Any, notebook: Path, judge: Any) -> str:
-    return _digest(notebook, f"{fingerprint()} {_lateness(course, notebook, judge.config)}")
+    return digest_of(notebook, f"{fingerprint()} {_lateness(course, notebook, judge.config)}")
 
 
 def _lateness(course: Any, notebook: Path, config: Any) -> str:
@@ -118,7 +125,8 @@ def _lateness(course: Any, notebook: Path, config: Any) -> str:
     return f"{seconds} {type(rule).__name__} {code!r} {getattr(rule, 'penalty_method', '')}"
 
 
-def _digest(notebook: Path, settings: str = "") -> str:
+def digest_of(notebook: Path, settings: str = "") -> str:
+    """Return a hash of the notebooks in a submission."""
     digest = hashlib.sha256(settings.encode())
     for path in standing_for(notebook):
         try:

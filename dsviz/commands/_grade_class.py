@@ -87,7 +87,14 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
     lateness = None
     if course and (term := course.term):
         exported = [one for root in roots for one in found[root]]
-        lateness = Lateness(term, entries, exported, (), (roster, groups), record)
+        others = [*(one.submitter for one in exported), *record.others(roster)]
+        try:
+            lateness = Lateness(term, entries, others, record.times(), exported, (roster, groups))
+        except DsvizError:
+            if roster and not options.quick:  # or two sections would each stop at the other's names
+                record.open()
+                record.save({})
+            raise
         entries = [_by_the_term(one) if one.lab in term.due else one for one in entries]
     # A declaration may have changed since it was handed out.
     if course:
@@ -130,6 +137,8 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
         stamp = _stamp(course, row, not lateness or lateness.is_punctual(one))
         results.append(Graded(row, one.submitter, root, one.content, who, stamp, str(time or "")))
     earlier = record.other_attempts(results)
+    for old in earlier:  # the supplied times are now about the new attempts
+        old.course = old.course.partition(" ")[0]
     outdated = [one.row for one in _outdated(course, earlier)]
     attempts = [*rows, *(one.row for one in earlier if one.row not in outdated)]
     outputs.review_late_work(attempts, {(row["student"], row["lab"]) for row in outdated})
@@ -144,15 +153,15 @@ def _grade_class(folders: Sequence[Path], options: Options, course: Course | Non
     files = outputs.tables_of(record.results, record.folder)
     files |= {} if options.quick else outputs.gradescope_results(results)
     lines += record.save(files) + outputs.remarks(entries, rows, record.results)
-    stale = sorted({(one.row["lab"], one.root) for one in _outdated(course, record.results)})
+    stale = record.to_repeat(_outdated(course, record.results))
     lines += (_OUTDATED.format(*one) for one in stale)
 
     if options.json:
         print(json.dumps([outputs.public(row) for row in rows], indent=1))
     else:
-        print(summary(rows, record.folder))
+        print(summary(attempts, record.folder))
     print("\n".join(lines + about_imports), file=sys.stderr if options.json else sys.stdout)
-    return int(not complete or bool(stale or _ungraded(rows) or _open_reviews(rows)))
+    return int(not complete or bool(stale or _ungraded(rows) or _open_reviews(attempts)))
 
 
 def _stamp(course: Course | None, row: Row, is_punctual: bool) -> str:
@@ -163,7 +172,8 @@ def _outdated(course: Course | None, results: Sequence[Graded]) -> list[Graded]:
     """Return the saved grades from before a change to the course. Those of a removed lab stay."""
     names = lab_names()
     own = (one for one in results if one.row["lab"] in names and not is_set_by_hand(one.row))
-    return [r for r in own if r.course not in (_stamp(course, r.row, p) for p in (True, False))]
+    stamps = ((one, _stamp(course, one.row, True), _stamp(course, one.row, False)) for one in own)
+    return [one for one, a, b in stamps if one.course not in (a, b, b.partition(" ")[0])]
 
 
 def _by_the_term(entry: Entry) -> Entry:

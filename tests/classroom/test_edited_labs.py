@@ -165,6 +165,7 @@ def remove(id):
         reword("task-retry", "without waiting longer than 40 ms", "and wait up to 40 ms"),
         reword("title", "75 minutes", "90 minutes"),
         split("task-retry"),
+        reword("given", "(Node):", "(Node):  # it's given"),
         lambda notebook, _: notebook.metadata.update(kernelspec={"name": "x", "display_name": "x"}),
     ],
 )
@@ -186,6 +187,7 @@ def test_an_edit_that_changes_no_grade_is_accepted(course, change):
         (reword("step-send", "`self.in_flight`", "`self.sent`"), "'step-send'.*self.in_flight"),
         (remove("step-retry"), "'step-retry'"),
         (extend("title", "\n### BEGIN SOLUTION\nA note.\n### END SOLUTION"), "'title'"),
+        (reword("numbers", '"records per batch"', '"records # per batch"'), "'numbers'"),
         (remove("questions"), "'questions'"),
         (remove("check-numbers"), "'check-numbers'"),
         (append(new_code_cell("Producer.linger = 5", id="mine")), "'mine'"),

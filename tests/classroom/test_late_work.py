@@ -182,6 +182,61 @@ def test_new_work_with_a_new_time_is_graded(grade):
     assert grade({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "12"))[:2] == (0, {"ada": "2"})
 
 
+def test_work_keeps_its_time_when_it_is_handed_in_again(grade):
+    def collected(day, more):
+        time = {f"ada/{SLUG}/timestamp.txt": f"2026-10-{day} 10:00:00 UTC"}
+        return grade(time | {f"ada/{SLUG}/{NB}": TWO}, more, folder="submitted")[:2]
+
+    assert collected(12, RULE) == collected(14, RULE) == (0, {"ada": "2"})
+    Path("course.toml").write_text(TERM.replace("10-12", "10-11") + RULE, "utf-8")
+    assert main(["grade", "submitted", "--jobs", "1"]) == 0
+    assert table("graded/grades.csv")[1][1] == "1.5"
+
+
+def test_a_corrected_time_or_time_zone_counts(grade):
+    files = attempt("ben", "12-23-00-00") | {f"ada/{NB}": TWO}
+    assert grade(files, RULE + SUBMITTED.replace("14", "12"))[1] == {"ada": "2", "ben": "2"}
+    assert grade({}, RULE + SUBMITTED)[:2] == (0, {"ada": "1", "ben": "2"})
+    moved = TERM.replace("Europe/Berlin", "UTC").replace("10-12", "10-12T22:00:00")
+    Path("course.toml").write_text(moved + RULE + SUBMITTED, "utf-8")
+    assert main(["grade", "in", "--jobs", "1"]) == 0
+    assert table("graded/grades.csv")[2][:2] == ["ben", "1.5"]
+
+
+def test_each_download_keeps_the_time_that_was_supplied_for_it(grade):
+    def supplied(day):
+        return RULE + SUBMITTED.replace("ada", "4102").replace("14", day)
+
+    results = [
+        grade({f"lindjonas_LATE_4102_2_{NB}": TWO}, supplied("13")),
+        grade({f"lindjonas_LATE_4102_3_{NB}": TWO + " "}, supplied("14"), folder="later"),
+        grade({}, supplied("14")),
+        grade({}, supplied("14"), folder="later"),
+    ]
+    assert [one[:2] for one in results] == [(0, {"lindjonas_4102": "1.5"})] * 4
+
+
+def test_one_supplied_time_is_not_for_two_downloads(grade):
+    put(Path("later"), {f"lindjonas_LATE_4102_3_{NB}": TWO})
+    known = RULE + SUBMITTED.replace("ada", "4102")
+    files = {f"lindjonas_LATE_4102_2_{NB}": ZERO}
+    put(Path("in"), files)
+    Path("course.toml").write_text(TERM + known, "utf-8")
+    assert main(["grade", "in", "later", "--jobs", "1"]) == 1
+
+
+def test_an_outdated_attempt_that_is_gone_needs_a_review_that_can_be_closed(grade):
+    def run(files, more, cell):
+        saved("a.csv", [["ID", "Name", SLUG], ["ada", "Ada Byron", cell]])
+        return grade(files, more, "--roster", "a.csv", "--max-points", "10")
+
+    run({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "13"), "")
+    stricter = RULE.replace("5", "6") + SUBMITTED
+    status, _, said = run({f"ada/{NB}": TWO + " "}, stricter, "")
+    assert (status, "Review these grades" in said, " again." in said) == (1, True, False)
+    assert run({}, stricter, "1.4")[:2] == (0, {"ada": "1.4"})
+
+
 def test_the_advice_for_missing_times_works(grade):
     assert "keep only percent_per_day = 0" in grade(LATE_ON_CANVAS, RULE + "max_days = 3")[2]
     status, points, said = grade({}, RULE.replace("5", "0"))
@@ -189,13 +244,14 @@ def test_the_advice_for_missing_times_works(grade):
 
 
 def test_another_sections_extension_is_no_mistake_once_its_roster_has_been_seen(grade):
-    saved("a.csv", [["ID", "Name"], ["ada", "Ada Byron"]])
+    saved("a.csv", [["ID", "Name"], ["ada", "Ada Byron"], ["di", "Di Lee"]])
     saved("b.csv", [["ID", "Name"], ["ben", "Ben Bit"], ["cy", "Cy Young"]])
-    term, late = RULE + EXTENDED.replace("ada", '"Cy Young"'), attempt("ada", "14-10-00-00")
+    term = f'{RULE}{EXTENDED}"Cy Young" = {{ "{SLUG}" = 2026-10-14 }}'
+    late = attempt("ada", "14-10-00-00") | attempt("di", "14-10-00-00")
     options = ("--max-points", "10", "--roster")
     assert grade(late, term, *options, "a.csv")[0] == 2
-    assert grade(attempt("ben", "12-10-00-00"), term, *options, "b.csv", folder="b")[0] == 0
-    assert grade(late, term, *options, "a.csv")[:2] == (0, {"ada": "1", "ben": "2"})
+    assert grade(attempt("ben", "14-10-00-00"), term, *options, "b.csv", folder="b")[0] == 0
+    assert grade(late, term, *options, "a.csv")[:2] == (0, {"ada": "2", "ben": "1", "di": "1"})
     assert grade(late, term.replace("Young", "Yung"), *options, "a.csv")[0] == 2
     saved("a.csv", [["ID", "Name", "Email"], ["ada", "Ada Byron", "ab@example.edu"]])
     mistyped = RULE + EXTENDED.replace("ada", '"a.b@example.edu"')

@@ -7,7 +7,7 @@ from zipfile import ZipFile
 
 import pytest
 from classroom.test_nbgrader import command
-from classroom.test_platforms import SLUG, TWO, table
+from classroom.test_platforms import SLUG, TWO, ZERO, table
 from classroom.test_student_package import install, python
 from classroom.test_students import put
 from labtools import ROOT
@@ -120,6 +120,21 @@ def test_nbgrader_knows_email_addresses_and_gives_a_plugin_the_supplied_times(co
     command(course, "nbgrader", "autograde", SLUG)
     assert exported(course) == {(ADA, SLUG): 2, (BEN, SLUG): 0}
     assert command(course, "nbgrader", "autograde", SLUG).count("Skipping existing") == 2
+
+
+def test_nbgrader_gives_new_work_no_earlier_attempts_time(course):
+    def graded(text, day, status):
+        supplied = f"[submitted]\nada = {{ {SLUG} = 2027-02-0{day} }}"
+        (course / "course.toml").write_text(TERM.partition("[extensions]")[0] + supplied, "utf-8")
+        put(course, {f"submitted/{ADA}/{SLUG}/{SLUG}.ipynb": text})
+        command(course, "nbgrader", "autograde", SLUG)
+        return command(course, "nbgrader", "export", status=status)
+
+    command(course, "nbgrader", "generate_assignment", SLUG)
+    graded(ZERO, 1, 0)
+    assert all("needs a review" in graded(TWO, 1, 1) for _ in range(2))
+    graded(TWO, 2, 0)
+    assert exported(course) == {(ADA, SLUG): 1}
 
 
 def test_work_on_an_earlier_version_of_a_lab_is_never_given_0_by_itself(course):
