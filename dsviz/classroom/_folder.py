@@ -54,7 +54,7 @@ class Course:
         return self._read(slug)[0]
 
     def stamp(self, slug: str, is_punctual: bool) -> str:
-        """Return a hash of what the course adds to a grade, and after a space one of its times."""
+        """Return a hash of what the course adds to a grade. That of [submitted] follows a space."""
         custom, term = self.lab(slug)._custom, self.term
         if not term or slug not in term.due:
             return "" if custom == Custom() else hashed([custom])
@@ -138,9 +138,7 @@ class Course:
         if is_own and (problem := why_no_name(path.stem)):
             raise DsvizError(problem)
         others = path.parent.glob("[!.]*" if is_own else "[!.]*.ipynb*")
-        if other := next(
-            (one for one in others if one != path and one.name != "__pycache__"), None
-        ):
+        if other := min({*others} - {path, path.with_name("__pycache__")}, default=None):
             raise DsvizError(
                 f"a lab is the one notebook {path.name}, so the grader cannot use {other.name}; "
                 'see "A lab of your own" in docs/own-course.md'

@@ -37,8 +37,8 @@ class Lateness:
     """`late` has each late attempt by its path, and `remarks` what the instructor should know.
 
     `times` are those that can be believed, with a zone only if their source has one. `others` are
-    students who are known from elsewhere.
-    Raises DsvizError if the late rule cannot be applied, or a student of the term does not exist.
+    students who are known from elsewhere. Raises DsvizError if the late rule cannot be applied, or
+    if the term names a student who does not exist.
     """
 
     def __init__(
@@ -146,9 +146,7 @@ class Lateness:
         rows = self._roster._candidates(named, named.people[0]) if self._roster else set()
         fitting = [one for one in self._submitters if squashed(student) in _names(one)]
         if len(rows or {one.people for one in fitting}) > 1:
-            raise self._term.mistake(
-                f"{student!r} fits several students; use an id", table, student
-            )
+            raise self._term.mistake(f"{student!r} fits several students", table, student)
         if rows:
             return {one.label for one, own in self._rows.items() if rows.intersection(own)}
         if squashed(student) not in self._known:

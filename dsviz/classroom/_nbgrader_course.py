@@ -62,13 +62,9 @@ class Assignment:
                 emails = {one.id: one.email or "" for one in book.students}
             ids = {*emails, *(one.name for one in root.glob("*"))}
             known = {id: Submitter(id, (Person(id, (emails.get(id, ""),)),)) for id in ids}
-            work = {
-                one.parent.name: one / f"{slug}.ipynb" for one in sorted(root.glob(f"[!.]*/{slug}"))
-            }
-            entries = [
-                Entry(known[id], one, slug, root, digest_of(one)) for id, one in work.items()
-            ]
-            self.times = {id: times_of(coursedir, one) for id, one in work.items()}
+            work = sorted(one / f"{slug}.ipynb" for one in root.glob(f"[!.]*/{slug}"))
+            entries = [Entry(known[one.parts[-3]], one, slug, root, digest_of(one)) for one in work]
+            self.times = {one.parts[-3]: times_of(coursedir, one) for one in work}
             history = {(id, slug): own for id, own in self.times.items()}
             self._lateness = Lateness(term, entries, known.values(), history)
             for one in (one for one in entries if one.path in self._lateness.times):

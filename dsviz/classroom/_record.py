@@ -127,13 +127,11 @@ class Record:
 
     def to_repeat(self, outdated: Sequence[Graded]) -> list[tuple[str, str]]:
         """Return the labs and folders of these results, unless repeating them would not help."""
-        current = [one for one in self.results if one not in outdated]
-        replaced = {(_pair(one), one.root) for one in current}
-        settled = {_pair(one) for one in current if is_set_by_hand(one.row)}
-        left = (
-            r for r in outdated if _pair(r) not in settled and (_pair(r), r.root) not in replaced
-        )
-        return sorted({(one.row["lab"], one.root) for one in left})
+        ids = {*map(id, outdated)}
+        replaced = {(_pair(one), one.root) for one in self.results if id(one) not in ids}
+        settled = {_pair(one) for one in self.results if is_set_by_hand(one.row)}
+        left = {(_pair(one), one.root) for one in outdated if _pair(one) not in settled} - replaced
+        return sorted({(lab, root) for (_, lab), root in left})
 
     def other_attempts(self, results: Sequence[Graded]) -> list[Graded]:
         """Return the earlier results that late ones compete with, and so must not replace."""

@@ -172,8 +172,12 @@ def _outdated(course: Course | None, results: Sequence[Graded]) -> list[Graded]:
     """Return the saved grades from before a change to the course. Those of a removed lab stay."""
     names = lab_names()
     own = (one for one in results if one.row["lab"] in names and not is_set_by_hand(one.row))
-    stamps = ((one, _stamp(course, one.row, True), _stamp(course, one.row, False)) for one in own)
-    return [one for one, a, b in stamps if one.course not in (a, b, b.partition(" ")[0])]
+
+    def is_current(result: Graded) -> bool:
+        punctual, other = _stamp(course, result.row, True), _stamp(course, result.row, False)
+        return result.course in (punctual, other, other.partition(" ")[0])
+
+    return [one for one in own if not is_current(one)]
 
 
 def _by_the_term(entry: Entry) -> Entry:
