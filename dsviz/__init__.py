@@ -11,7 +11,7 @@ from importlib import import_module
 from types import ModuleType
 from typing import Any
 
-__version__ = "0.13.0"
+__version__ = "0.14.0"
 
 _FAULTS = (
     "ClockDrift", "ClockSkew", "Crash", "Cut", "Delay", "Duplicate", "Loss", "Partition", "Pause",

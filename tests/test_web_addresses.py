@@ -11,7 +11,7 @@ from stored_samples import sample
 from dsviz.content import concepts
 from dsviz.web.pages import cells_of
 
-#: The players of 75bfdb57 by notebook and cell id. A lesson's also have what their links rely on.
+#: The players of 018d5292 by notebook and cell id. A lesson's also have what their links rely on.
 ADDRESSES = sample("addresses.json")
 
 
