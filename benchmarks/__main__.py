@@ -18,6 +18,7 @@ from benchmarks.releases import releases
 from benchmarks.searching import hunts, searches
 from benchmarks.simulating import memory, simulators
 from benchmarks.table import Row, printed, store
+from benchmarks.term import late_student
 from benchmarks.web import web
 
 BUILD = Path(__file__).resolve().parents[1] / "build"
@@ -34,12 +35,13 @@ PARTS: dict[str, Callable[[bool, int, bool], list[Row]]] = {
     "player": lambda quick, pairs, peers: player(quick),
     "web": lambda quick, pairs, peers: web(quick),
     "grading": lambda quick, pairs, peers: classes(10 if quick else 40, peers),
+    "term": lambda quick, pairs, peers: late_student((10,), 2) if quick else late_student(),
     "releases": lambda quick, pairs, peers: releases(quick),
     "capstone": capstone,
     "growth": lambda quick, pairs, peers: growth(quick, pairs),
 }
 #: These take up to an hour each: `make bench ARGS=grading`.
-ON_REQUEST = ("grading", "releases")
+ON_REQUEST = ("grading", "term", "releases")
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -25,12 +25,13 @@ from typing import Any
 
 from benchmarks.table import Row, against, printed, reaching, store
 from dsviz.classroom.many import Row as Marked
-from dsviz.classroom.many import executor_of, grade_folder, local, notebooks
+from dsviz.classroom.many import executor_of, local
 from dsviz.content._steps import is_problem
 from dsviz.grading.lab import Lab, all_labs, lab_named
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "tests"))
+from class_grading import grade_folder  # noqa: E402
 from labtools import answers, notebook  # noqa: E402
 
 COUNT = 300  # submissions a lab
@@ -149,7 +150,7 @@ def marked(folder: Path, executor: Executor) -> tuple[float, list[Marked]]:
     """Return the seconds that a class took, and what each got."""
     with tempfile.TemporaryDirectory() as out:
         begin = time.monotonic()
-        rows = grade_folder(notebooks(folder), folder, Path(out), executor)
+        rows = grade_folder(folder, Path(out), executor)
         return time.monotonic() - begin, rows
 
 

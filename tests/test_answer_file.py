@@ -43,7 +43,7 @@ def permissions(folder, mode):
 
 
 def names(file):
-    return sorted(path.name for path in file.parent.iterdir())
+    return sorted(path.name for path in file.parent.iterdir() if path.suffix != ".lock")
 
 
 @pytest.mark.parametrize("mark", ["", "\ufeff"])

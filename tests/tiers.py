@@ -136,8 +136,7 @@ EXTENDED = (
     "tests/browser/test_web_labs.py::test_editions_on_one_host_keep_their_work_apart",
     "tests/browser/test_web_labs.py::test_stored_work_is_in_every_edition_until_it_is_reset_there",
     "tests/browser/test_web_labs.py::test_stored_keys_of_an_edition_are_read_by_that_edition_only",
-    "tests/classroom/test_term.py::test_the_results_of_an_earlier_release_begin_the_record",
-    "tests/classroom/test_term.py::test_a_stored_record_opens_whole",
+    "tests/classroom/test_record_files.py",
     # With the default options, no grade is wrong or lost, and nothing leaks.
     "tests/classroom/test_term.py::test_a_class_is_graded_thoroughly_and_a_learner_is_not",
     "tests/classroom/test_term.py::test_a_grade_that_was_raised_by_hand_survives_a_late_student",
@@ -151,6 +150,8 @@ EXTENDED = (
     "tests/classroom/test_course_file.py",
     "tests/classroom/test_late_work.py",
     "tests/classroom/test_three_weeks.py",
+    "tests/classroom/test_any_order.py",
+    "tests/classroom/test_decisions.py",
     "tests/engines/test_other_users.py",
     "tests/grading/sandbox/test_full_sandbox.py",
     # The learner's machine stays unharmed, and an incident can be solved.

@@ -132,12 +132,9 @@ def _locked(folder: Path) -> Iterator[None]:
     """Keep other kernels from saving between our read and our write, where there are locks."""
     with ExitStack() as stack:
         with suppress(ImportError, OSError):
-            import fcntl
+            from filelock import FileLock  # the web edition lacks it, and has only one process
 
-            folder.mkdir(parents=True, exist_ok=True)
-            descriptor = os.open(folder, os.O_RDONLY)
-            stack.callback(os.close, descriptor)
-            fcntl.flock(descriptor, fcntl.LOCK_EX)
+            stack.enter_context(FileLock(folder / ".answers.lock"))
         yield
 
 

@@ -1,39 +1,24 @@
-"""Makes the zip that Canvas's *Re-Upload Submissions* takes. See docs/gradebooks.md.
+"""Makes the files in the zip that Canvas's *Re-Upload Submissions* takes. See docs/gradebooks.md.
 
 Canvas finds the student by the numbers in a file's name, and gives them the file under the name of
 their own upload. So the feedback has to be of that type: a page named ``.ipynb`` would not open.
 """
 
-from collections import defaultdict
-from collections.abc import Iterable, Sequence
-from pathlib import Path
+from collections.abc import Mapping
+from typing import Any
 
 from dsviz.classroom._edits import HIDDEN, KERNEL
-from dsviz.classroom._imports import zipped
 from dsviz.classroom.feedback import framed
 from dsviz.classroom.gradescope import as_text
-from dsviz.classroom.many import Row
-from dsviz.classroom.packed import is_zip
-from dsviz.classroom.platforms import ANONYMOUS, CANVAS, Submitter
+from dsviz.classroom.packed import is_zip, zipped
 
 # The page is in hexadecimal, or our extension would take its JavaScript for the cell's code.
 _SHOW = """# Run this cell to replay the failing runs.
 display({{"text/html": bytes.fromhex("{}").decode()}}, raw=True)"""
 
 
-def feedback_zips(
-    graded: Sequence[tuple[Submitter, Row]], out: Path
-) -> Iterable[tuple[str, dict[str, bytes]]]:
-    """Return each lab with the files of its zip: one for each student."""
-    labs: dict[str, dict[str, bytes]] = defaultdict(dict)
-    for submitter, row in {(one.label, row["lab"]): (one, row) for one, row in graded}.values():
-        if submitter.platform in (CANVAS, ANONYMOUS):
-            name = Path(submitter.named).name
-            labs[row["lab"]][name] = _as_type_of(name, row, (out / row["feedback"]).read_bytes())
-    return sorted(labs.items())
-
-
-def _as_type_of(name: str, row: Row, page: bytes) -> bytes:
+def as_type_of(name: str, row: Mapping[str, Any], page: bytes) -> bytes:
+    """Return the feedback in the form of the student's upload with this name."""
     from nbformat import v4, writes  # slow to import, and a learner's grade loads this module too
 
     if is_zip(name):

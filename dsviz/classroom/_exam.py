@@ -17,9 +17,9 @@ from dsviz import __version__
 from dsviz._files import new_folder, private_folder, write_atomically
 from dsviz.classroom import _pools
 from dsviz.classroom._exam_kinds import MINUTES_EACH, choose, listing, offered
-from dsviz.classroom.many import results_name
 from dsviz.classroom.roster import Roster, _id, squashed
 from dsviz.classroom.spreadsheet import as_text, sheet_bytes
+from dsviz.classroom.students import safe_name
 from dsviz.errors import DsvizError
 from dsviz.practice._html import inline
 from dsviz.practice._kinds import Generator, lessons, texts
@@ -67,14 +67,22 @@ def lessons_named(words: Sequence[str]) -> list[str]:
     return sorted(found)
 
 
-def students_in(roster: Roster) -> list[Student]:
-    """Return the students of a roster. Raises DsvizError."""
-    path, students, seen = roster.path, [], Counter[str]()
-    for id, name in map(roster._identity, roster.students):
-        seen[_id(id)] += 1
-        students.append(Student(id + f" ({seen[_id(id)]})" * (seen[_id(id)] > 1), name))
+def students_in(*rosters: Roster) -> list[Student]:
+    """Return the students of rosters. One who is in several gets one form. Raises DsvizError."""
+    students, seen = [], Counter[str]()
+    earlier: set[tuple[str, str]] = set()
+    for roster in rosters:
+        own = [roster._identity(place) for place in roster.students]
+        for id, name in own:
+            if id == name or (_id(id), name) not in earlier:  # a name alone may be a namesake's
+                seen[_id(id)] += 1
+                students.append(
+                    Student(f"{id} ({seen[_id(id)]})" if seen[_id(id)] > 1 else id, name)
+                )
+        earlier.update((_id(id), name) for id, name in own)
     if len(students) > MAX_FORMS:
-        raise DsvizError(f"{path} has over {MAX_FORMS:,} students: split it, with the same title")
+        paths = " and ".join(str(roster.path) for roster in rosters)
+        raise DsvizError(f"{paths} has over {MAX_FORMS:,} students: split it, with the same title")
     return students
 
 
@@ -160,7 +168,7 @@ def _write_files(exam: Exam, students: Sequence[Student], out: Path, pool: int, 
     sheets = []
     for student in students:
         form, key, sheet, answers = exam.pages(student)
-        name = f"{results_name(student.id)}.html"
+        name = f"{_file_name(student.id)}.html"
         write_atomically(out / "forms" / name, exam.document([form]))
         write_atomically(out / "keys" / name, exam.document([key]))
         forms.append(form)
@@ -180,3 +188,9 @@ def _write_files(exam: Exam, students: Sequence[Student], out: Path, pool: int, 
     about = _TEMPLATES.get_template("exam_about.txt").render(values)
     write_atomically(out / "about.txt", f"{about}\n")
     return about
+
+
+def _file_name(student: str) -> str:
+    """Return a readable name that no other student's file has."""
+    unique = hmac.new(student.encode(errors="backslashreplace"), b"", "sha256").hexdigest()[:12]
+    return f"{safe_name(student)}-{unique}"

@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from copy import deepcopy
 from functools import cache, partial
-from hashlib import sha256
 from pathlib import Path
 
 from dsviz.classroom import _edits
@@ -52,18 +51,6 @@ class Course:
     def lab(self, slug: str) -> Lab:
         """Return a lab as this course grades it. Raises CourseError, as the other methods do."""
         return self._read(slug)[0]
-
-    def stamp(self, slug: str, is_punctual: bool) -> str:
-        """Return a hash of what the course adds to a grade. That of [submitted] follows a space."""
-        custom, term = self.lab(slug)._custom, self.term
-        if not term or slug not in term.due:
-            return "" if custom == Custom() else hashed([custom])
-        extended, times = (
-            {student: own[slug] for student, own in table.items() if slug in own}
-            for table in (term.extensions, term.submitted)
-        )
-        rule = not is_punctual and (term.percent_per_day, term.max_days, extended)
-        return hashed([custom, term.due[slug], rule]) + (f" {hashed(times)}" if rule else "")
 
     def master(self, slug: str) -> Notebook:
         """Return a lab's notebook with its solution, complete and without any output."""
@@ -143,11 +130,6 @@ class Course:
                 f"a lab is the one notebook {path.name}, so the grader cannot use {other.name}; "
                 'see "A lab of your own" in docs/own-course.md'
             )
-
-
-def hashed(value: object) -> str:
-    """Return a hash of plain data."""
-    return sha256(repr(value).encode()).hexdigest()
 
 
 def why_no_name(name: str) -> str:

@@ -17,7 +17,7 @@ class Matches:
     """The rows of each submitter, and a line about everyone who has none."""
 
     rows: dict[Submitter, list[int]] = field(default_factory=dict)
-    unmatched: list[str] = field(default_factory=list)
+    unmatched: list[tuple[Submitter, str]] = field(default_factory=list)
     groups: set[Submitter] = field(default_factory=set)
     other_names: int = 0  # how many have the number of a student with another name
 
@@ -29,7 +29,7 @@ class Matches:
             except NoMatchError as error:
                 who = str(person) if len(member.people) > 1 else member.label
                 of = f", of {submitter.label}" if member is not submitter else ""
-                self.unmatched.append(f"{who}{of}: {error}")
+                self.unmatched.append((submitter, f"{who}{of}: {error}"))
                 self.other_names += isinstance(error, _OtherNameError)
             else:
                 self.rows.setdefault(submitter, []).append(place)
@@ -49,14 +49,6 @@ def match(roster: Roster, submitters: Sequence[Submitter], members: Roster | Non
     return alone
 
 
-def people_of(
-    roster: Roster, submitters: Sequence[Submitter], members: Roster | None
-) -> dict[Submitter, str]:
-    """Return who each submitter is, by the roster's names and ids."""
-    rows = match(roster, list(dict.fromkeys(submitters)), members).rows
-    return {who: "; ".join(map(roster.identity, places)) for who, places in rows.items()}
-
-
 def group_advice(submitters: Sequence[Submitter]) -> str:
     """Say how to grade a group assignment, if these submitters could be groups."""
     platforms = {one.platform for one in submitters}
@@ -73,7 +65,7 @@ def _match(roster: Roster, submitters: Sequence[Submitter], groups: Groups | Non
         try:
             places = groups.rows_of(submitter) if groups else []
         except NoMatchError as error:
-            matches.unmatched.append(f"{submitter.label}: {error}")
+            matches.unmatched.append((submitter, f"{submitter.label}: {error}"))
             continue
         if groups is None or not places:
             matches.add(roster, submitter, submitter)

@@ -1,16 +1,12 @@
-"""Makes the zips of feedback that Moodle takes."""
+"""Finds the names under which Moodle takes feedback in a zip."""
 
 from __future__ import annotations
 
 import re
-from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
-from pathlib import Path
+from collections.abc import Mapping, Sequence
 
 from dsviz.classroom._groups import groups_in
 from dsviz.classroom._matching import match
-from dsviz.classroom.layout import Entry
-from dsviz.classroom.many import Row
 from dsviz.classroom.platforms import MOODLE, Submitter
 from dsviz.classroom.roster import Roster
 from dsviz.errors import DsvizError
@@ -26,7 +22,7 @@ OVERRIDES = (
 
 
 def participants_in(
-    roster: Roster, entries: Sequence[Entry], groups: Roster | None
+    roster: Roster, submitters: Sequence[Submitter], groups: Roster | None
 ) -> Participants:
     """Return the names and numbers under which each submitter's feedback is filed.
 
@@ -34,9 +30,9 @@ def participants_in(
     for a participant's. Raises DsvizError unless no version can give it to the wrong people.
     """
     assert roster._key is not None
-    key, submitters = roster._key, list({one.submitter: 0 for one in entries})
+    key = roster._key
     if groups_in(roster, submitters):
-        own = participants_of(entries)
+        own = participants_of(submitters)
         taken = {re.sub(r"\D", "", roster.rows[place][key]) for place in roster.students}
         if not own:
             raise DsvizError("only Moodle's own download has the numbers of the groups")
@@ -56,23 +52,13 @@ def participants_in(
     }
 
 
-def participants_of(entries: Sequence[Entry]) -> Participants:
+def participants_of(submitters: Sequence[Submitter]) -> Participants:
     """Return the names and numbers in the folders of an export."""
-    own = (one.submitter for one in entries if one.submitter.platform == MOODLE)
+    own = (one for one in submitters if one.platform == MOODLE)
     return {one: [(one.people[0].name, one.key)] for one in own if one.key}
 
 
-def feedback_zips(
-    graded: Sequence[tuple[Submitter, Row]], participants: Participants, out: Path
-) -> Iterator[tuple[str, dict[str, bytes]]]:
-    """Yield each lab with the files of its zip: everyone's best notebook's page."""
-    pages: dict[str, dict[str, dict[Submitter, str]]] = defaultdict(lambda: defaultdict(dict))
-    for submitter, row in sorted(graded, key=lambda pair: pair[1]["points"]):
-        for name, number in participants.get(submitter, ()):
-            plain = re.sub(r"[_/\\\x00-\x1f]", " ", name).lstrip(". ")  # Moodle splits at "_"
-            inside = f"{plain}_{number}_assignsubmission_file/feedback.html"
-            pages[row["lab"]][inside][submitter] = row["feedback"]
-    for lab, files in sorted(pages.items()):
-        # With several candidates, it is unclear whose work is theirs.
-        clear = ((inside, *own.values()) for inside, own in sorted(files.items()) if len(own) == 1)
-        yield lab, {inside: (out / page).read_bytes() for inside, page in clear}
+def name_in_zip(name: str, number: str) -> str:
+    """Return the path under which Moodle takes a participant's or a group's feedback."""
+    plain = re.sub(r"[_/\\\x00-\x1f]", " ", name).lstrip(". ")  # Moodle splits at "_"
+    return f"{plain}_{number}_assignsubmission_file/feedback.html"

@@ -27,8 +27,13 @@ def time_columns(roster: Roster) -> list[int]:
     # After the maximum: perhaps the workflow state, whether the grade can be changed, the time
     # of the submission, perhaps its text, and the time of the grade.
     later = range((roster._worksheet.maximum or roster._worksheet.grade) + 1, len(roster.head))
-    times = [i for i in later if all(map(_MODIFIED.fullmatch, cells(rows, i)))][:2]
-    return sorted({*times, *filter(None, [roster.column("Last modified (grade)")])})
+    named = [roster.column(f"Last modified ({what})") for what in ("submission", "grade")]
+    if all(named):
+        return sorted(filter(None, named))
+    # One cell that somebody has typed into must not hide its column.
+    dated = {i: sum(bool(_MODIFIED.fullmatch(cell)) for cell in cells(rows, i)) for i in later}
+    times = [i for i in later if 2 * dated[i] >= len(rows)][:2]
+    return sorted({*times, *filter(None, named)})
 
 
 class MoodleUpload:

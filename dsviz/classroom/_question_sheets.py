@@ -15,14 +15,20 @@ import jinja2
 from tqdm import tqdm
 
 from dsviz._files import write_atomically
+from dsviz.classroom._record.facts import digest
+from dsviz.classroom._record.grading import Grader, stored_submission
+from dsviz.classroom._record.standings import Standing
+from dsviz.classroom._record.store import Store
+from dsviz.classroom._record.views import name_of
 from dsviz.classroom.feedback import MOST_EVENTS
-from dsviz.classroom.many import Row, Settings, task_of
+from dsviz.classroom.many import Row
 from dsviz.classroom.work import Task
 from dsviz.content._steps import is_problem
 from dsviz.draw.columns import as_json
 from dsviz.draw.export import PLAYER_STYLES, payload, player_script
 from dsviz.draw.theme import TOKENS
 from dsviz.errors import DsvizError
+from dsviz.grading._fingerprint import fingerprint
 from dsviz.grading._questions import fault_kinds, rules
 from dsviz.grading._questions.changes import runnable
 from dsviz.grading._questions.finder import (
@@ -48,37 +54,43 @@ _TEMPLATES = jinja2.Environment(
     trim_blocks=True,
 )
 
-#: The questions about one notebook as plain data, or a `reason` why there are none.
 MOST_PUT_OFF = 6  # each takes a second or two to find
 
+#: The questions about one notebook as plain data, or a `reason` why there are none.
 Sheet = dict[str, Any]
 
 
 def write_sheets(
-    rows: Sequence[Row], root: Path, out: Path, executor: Executor, settings: Settings
+    standings: Iterable[Standing], store: Store, out: Path, executor: Executor, grader: Grader
 ) -> list[str]:
     """Write the pages for each student's best notebook of a lab, and return what to say of them."""
-    folder, sheets, futures = out / FOLDER, dict[str, Sheet](), {}
-    marked = sorted((row for row in rows if row["status"] == "marked"), key=lambda r: r["points"])
-    best = {(row["student"], row["lab"]): row for row in marked}
-    chosen = [best[who] for who in sorted(best)]
-    for row in chosen:
-        task, key = task_of(row["student"], root / row["file"], root, settings)
-        saved = folder / "keys" / f"{row['name']}.json"
-        if not isinstance(task, Task):
-            sheets[row["file"]] = {"reason": "the notebook cannot be read"}
-        elif (stored := _stored(saved)).get("key") == key:
-            sheets[row["file"]] = stored
-        else:
-            seed = str(seed_of(settings.secret or "", f"{task.lab}/questions", task.student, 0))
-            futures[row["file"]] = executor.submit(partial(sheet_of, seed=seed), task), saved, key
-    for file, (future, saved, key) in tqdm(futures.items(), unit="sheet", disable=None):
+    folder, rows, futures = out / FOLDER, dict[str, Row](), {}
+    for standing in standings:
+        scored = standing.counts or next(iter(standing.under_review), None)
+        if scored is None or (name := name_of(scored)) in rows:
+            continue
+        student = scored.attempt.label if scored.attempt.is_group else standing.student.label
+        row: Row = {"student": student, "lab": standing.lab, "name": name}
+        rows[name] = row
+        if scored.attempt.problem or not store.has_blob(scored.work):
+            row["sheet"] = {"reason": "the notebook cannot be read"}
+            continue
+        saved, key = (
+            folder / "keys" / f"{name}.json",
+            digest(scored.work, grader.tag, fingerprint()),
+        )
+        row["sheet"] = _stored(saved)
+        if row["sheet"].get("key") != key:
+            task = grader.task_of(stored_submission(store, scored.work, standing.lab))
+            seed = str(seed_of(grader.secret, f"{task.lab}/questions", scored.attempt.label, 0))
+            futures[name] = executor.submit(partial(sheet_of, seed=seed), task), saved, key
+    for name, (future, saved, key) in tqdm(futures.items(), unit="sheet", disable=None):
         try:
-            sheets[file] = future.result()
-            write_atomically(saved, json.dumps(sheets[file] | {"key": key}))
+            rows[name]["sheet"] = future.result()
+            write_atomically(saved, json.dumps(rows[name]["sheet"] | {"key": key}))
         except Exception as error:  # a sandbox or a worker has failed, so the result is not kept
-            sheets[file] = {"reason": f"an error occurred ({error}); run the command again"}
-    return _write_pages([row | {"sheet": sheets[row["file"]]} for row in chosen], folder)
+            rows[name]["sheet"] = {"reason": f"an error occurred ({error}); run the command again"}
+    return _write_pages(list(rows.values()), folder)
 
 
 def _stored(path: Path) -> Sheet:

@@ -1,13 +1,15 @@
-"""Assigns the labs of a whole run to columns, without overwriting a grade on a guess."""
+"""Assigns labs to the columns of a roster, without overwriting a grade on a guess."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Sequence
+from typing import NamedTuple
 
-from dsviz.classroom._imports import Given, key_of
-from dsviz.classroom._matching import Matches
-from dsviz.classroom._points import NO_GRADE, as_number
+from dsviz.classroom._points import as_number, title_of
+from dsviz.classroom._record.facts import Facts, Sheet
 from dsviz.classroom.columns import (
+    _EXACT,
+    _fit,
     _grades_in,
     _unconfirmed,
     add_column,
@@ -15,87 +17,84 @@ from dsviz.classroom.columns import (
     column_of,
     maximum_of,
 )
-from dsviz.classroom.platforms import CANVAS, MOODLE, Submitter
+from dsviz.classroom.platforms import CANVAS
 from dsviz.classroom.roster import WORKSHEET, Roster
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import lab_named
 
-Owners = dict[str, dict[int, list[Submitter]]]  # by lab and row
+
+class Target(NamedTuple):
+    """A lab's column, by its heading because adding another one may move it."""
+
+    heading: str
+    maximum: float
+    is_new: bool = False
 
 
-def owners_of(matches: Matches, labs: Mapping[Submitter, Iterable[str]]) -> Owners:
-    """Return whose grade belongs in each row, given the labs of each submitter."""
-    owners: Owners = {}
-    for submitter, places in matches.rows.items():
-        for lab in labs[submitter]:
-            for place in dict.fromkeys(places):
-                owners.setdefault(lab, {}).setdefault(place, []).append(submitter)
-    return owners
+class Targets:
+    """Chooses columns with the options ``--column`` and ``--max-points``, and with earlier choices.
 
+    `labs` are those that an option without a lab can mean. `is_proven` says that the submissions
+    are certainly those of a worksheet's assignment.
+    """
 
-def target_columns(
-    roster: Roster,
-    matches: Matches,
-    owners: Owners,
-    options: Sequence[str],
-    given: Mapping[str, Given],
-) -> dict[str, int]:
-    """Return each lab's column, and add those that are missing. Raises DsvizError when in doubt."""
-    labs = sorted(set(owners) - {""})
-    usual = max(labs, key=lambda lab: len(owners[lab]), default="")
-    if roster.platform == WORKSHEET and len(labs) > 1:
-        raise DsvizError(f"{roster.path} has room for one lab; add --lab {usual}")
-    chosen = by_lab("--column", options, labs) if labs else {}
-    # Only participant numbers prove that a worksheet and an export are of the same assignment.
-    proven = not matches.groups and all(one.platform == MOODLE for one in matches.rows)
-    used: dict[int, str] = {}
-    for lab in labs:
-        # A column that an earlier run has filled for these students needs no second confirmation.
-        earlier = (given.get(key_of(lab, roster.name(place))) for place in roster.students)
-        known = next((one.heading for one in earlier if one and one.heading in roster.head), None)
-        column = column_of(roster, lab, chosen.get(lab, known))
+    def __init__(
+        self,
+        roster: Roster,
+        facts: Facts,
+        labs: Sequence[str],
+        columns: Sequence[str],
+        maxima: Sequence[str],
+        is_proven: bool,
+    ) -> None:
+        self._roster, self._is_proven = roster, is_proven
+        self._columns = by_lab("--column", columns, labs)
+        self._maxima = by_lab("--max-points", maxima, labs)
+        self.chosen = [*self._columns]
+        self.found: dict[str, Target] = {}
+        # A column that was used for these students before needs no second confirmation.
+        names = {*map(roster.name, roster.students)}
+        cells = sorted((one.seen, one.sheet) for one in facts.cells.values() if one.name in names)
+        sheets = (facts.sheets[id] for _, id in cells if id in facts.sheets)
+        self.known: dict[str, Sheet] = {s.lab: s for s in sheets if s.heading in roster.head}
+
+    def add(self, lab: str) -> None:
+        """Find a lab's column, or add one. Raises DsvizError when in doubt."""
+        roster, known = self._roster, self.known.get(lab)
+        column = column_of(roster, lab, self._columns.get(lab, known.heading if known else None))
+        is_new = column is None
         if column is None:
             column = add_column(roster, lab)
-        elif lab not in chosen and _grades_in(roster, column):
-            if roster.platform == WORKSHEET and not (proven or known):
-                raise _unconfirmed(roster, lab, column, "already has grades")
-            if _is_stray(roster, column, owners[lab], owners[usual]):
-                doubt = (
-                    f"already has grades, and the few notebooks of {lab} may have been handed in "
-                    f"by mistake. To skip them, add --lab {usual}"
-                )
-                raise _unconfirmed(roster, lab, column, doubt)
-        if used.setdefault(column, lab) != lab:
-            raise DsvizError(f"{used[column]} and {lab} need different columns; use --column")
-    return {lab: column for column, lab in used.items()}
+        is_certain = lab in self._columns or known or self._is_proven
+        if roster.platform == WORKSHEET and not is_certain and _grades_in(roster, column):
+            raise _unconfirmed(roster, lab, column, "already has grades")
+        for other, target in self.found.items():
+            if target.heading == roster.head[column]:
+                raise DsvizError(f"{other} and {lab} need different columns; use --column")
+        self.found[lab] = Target(roster.head[column], self._maximum(lab, column), is_new)
 
+    def is_named_after(self, lab: str) -> bool:
+        """Whether a column has exactly this lab's name or title."""
+        return any(_fit(title_of(heading), lab) == _EXACT for heading in self._roster.head)
 
-def maxima_of(
-    roster: Roster, columns: Mapping[str, int], options: Sequence[str]
-) -> dict[str, float]:
-    """Return what each lab's column is out of. Raises DsvizError instead of guessing."""
-    chosen, maxima = by_lab("--max-points", options, list(columns)) if columns else {}, {}
-    for lab, column in columns.items():
+    def _maximum(self, lab: str, column: int) -> float:
+        roster = self._roster
         heading, stated = roster.head[column], maximum_of(roster, column, roster.students[0])
-        wanted = as_number(chosen.get(lab, ""), thousands=False)
-        if lab in chosen and not wanted:
-            raise DsvizError(f"--max-points {chosen[lab]} must be a number above 0")
+        wanted = as_number(self._maxima.get(lab, ""), thousands=False)
+        if lab in self._maxima and not wanted:
+            raise DsvizError(f"--max-points {self._maxima[lab]} must be a number above 0")
         if stated and wanted and stated != wanted:
             raise DsvizError(f"{heading!r} is worth {stated:g} points; leave out --max-points")
+        if maximum := stated or wanted:
+            return maximum
         # We have made a column of that name, and Canvas is told what it is worth.
         is_ours = heading == lab and roster.platform in ("", CANVAS)
-        maxima[lab] = stated or wanted or lab_named(lab).worth * is_ours
-        if not maxima[lab]:
-            raise DsvizError(
-                f"{roster.path} does not say how many points {heading!r} is worth; add "
-                f"--max-points {lab}=NUMBER"
-            )
-    return maxima
-
-
-def _is_stray(
-    roster: Roster, column: int, owners: Mapping[int, object], usual: Mapping[int, object]
-) -> bool:
-    """Whether a lab that few students handed in would replace a grade of theirs."""
-    graded = any(roster.rows[place][column].strip().lower() not in NO_GRADE for place in owners)
-    return graded and 2 * len(owners) <= len(usual)
+        known = self.known.get(lab)
+        if known and known.heading == heading and known.maximum:
+            return known.maximum
+        if is_ours:
+            return lab_named(lab).worth
+        raise DsvizError(
+            f"{roster.path} does not say how many points {heading!r} is worth; add "
+            f"--max-points {lab}=NUMBER"
+        )

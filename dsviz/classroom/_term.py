@@ -2,10 +2,10 @@
 
 import re
 import tomllib
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from datetime import date, datetime, time
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 from zoneinfo import ZoneInfo
 
 from dsviz.content import lessons
@@ -16,8 +16,7 @@ FILE, VERSION = "course.toml", 1
 _MAX_BYTES = 1_000_000
 _KEYS = ("version", "title", "time_zone", "steps", "late", "extensions", "submitted")
 
-#: Times by student and lab.
-ByStudent = dict[str, dict[str, datetime]]
+T = TypeVar("T")
 
 
 class Term:
@@ -49,7 +48,8 @@ class Term:
             value = late.get(key, 0 if key == "max_days" or not late else None)
             if not isinstance(value, int | float) or value is True or not 0 <= value <= most:
                 raise self.mistake(f"{key} must be a number from 0 to {most}", "late", key)
-        self.extensions, self.submitted = (self._times(data, one) for one in _KEYS[-2:])
+        self.extensions = self._by_student(data, "extensions", self._moment)
+        self.submitted = self._by_student(data, "submitted", self._moments)
 
     @property
     def zone(self) -> ZoneInfo:
@@ -67,8 +67,7 @@ class Term:
 
     def in_words(self, moment: datetime) -> str:
         """Return a time as the class reads it."""
-        local = moment.astimezone(self.zone)
-        return f"{local:%a} {local.day} {local:%b %Y, %H:%M %Z}"
+        return in_words(moment.astimezone(self.zone))
 
     def mistake(self, problem: str, *words: str) -> DsvizError:
         """Return an error with the line at which the file has had these words, in this order."""
@@ -102,16 +101,21 @@ class Term:
         if "due" in step:
             self.due[name] = self._moment(step["due"], *before, name)
 
-    def _times(self, data: dict[str, Any], key: str) -> ByStudent:
-        times: ByStudent = {}
+    def _by_student(
+        self, data: dict[str, Any], key: str, read: Callable[..., T]
+    ) -> dict[str, dict[str, T]]:
+        times: dict[str, dict[str, T]] = {}
         for student, own in self._table(data.get(key, {}), None, key).items():
             for lab, value in self._table(own, None, key, student).items():
                 if lab not in self.due:
                     advice = '; put a name with a "." in quotes' * isinstance(value, dict)
                     problem = f"{lab!r} is not a lab with a due date{advice}"
                     raise self.mistake(problem, key, student, lab)
-                times.setdefault(student, {})[lab] = self._moment(value, key, student, lab)
+                times.setdefault(student, {})[lab] = read(value, key, student, lab)
         return times
+
+    def _moments(self, value: Any, *place: str) -> list[datetime]:
+        return [self._moment(one, *place) for one in (value if type(value) is list else [value])]
 
     def _moment(self, value: Any, *place: str) -> datetime:
         if not isinstance(value, date):
@@ -119,3 +123,8 @@ class Term:
             raise self.mistake(problem, *place)
         moment = value if isinstance(value, datetime) else datetime.combine(value, time(23, 59))
         return self.zoned(moment)
+
+
+def in_words(moment: datetime) -> str:
+    """Return a time as people read it, on its own clock."""
+    return f"{moment:%a} {moment.day} {moment:%b %Y, %H:%M %Z}"

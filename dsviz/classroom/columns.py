@@ -83,7 +83,7 @@ def _fit(title: str, lab: str) -> int:
     plain, name = squashed(title), squashed(name)
     if lab_named(lab).is_declared:  # its name need not have a number
         own = f"({squashed(lab)}|{name})"
-        is_exact = re.fullmatch(f"(lab)?{own}+(lab)?", plain)
+        is_exact = re.fullmatch(rf"(lab\d*|\d+)?{own}+(lab)?", plain)
         return _EXACT if is_exact else _MENTIONS * bool(re.search(own, plain))
     if re.fullmatch(f"{kind}?(0?{number}{topic}|(0?{number})?({topic})?{name}){kind}?", plain):
         return _EXACT

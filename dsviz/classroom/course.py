@@ -36,7 +36,7 @@ TERM = """\
 version = 1
 time_zone = ""  # such as "America/New_York"; you need it once there is a date
 {steps}
-# Without this rule, a late attempt that would raise a grade needs your review.
+# Without this rule, a late attempt that would raise a grade needs your review: see docs/grades.md.
 # [late]
 # percent_per_day = 10
 
@@ -70,7 +70,7 @@ See docs/instructors.md for details, and docs/own-course.md for dates and labs o
 COMMANDS = {
     "nbgrader generate_assignment {lab}": "builds release/{lab} from source/{lab}",
     "nbgrader release_assignment {lab}": "distributes it; or copy release/{lab} yourself",
-    "nbgrader collect {lab}": "collects submissions; or use submitted/STUDENT/{lab}/",
+    "nbgrader collect {lab}": "collects every submission; or use submitted/STUDENT/{lab}/",
     "nbgrader autograde {lab}": "grades the submissions",
     "nbgrader generate_feedback {lab}": "writes feedback pages that replay failing runs",
     "nbgrader export": "writes grades.csv for all labs and students",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from dsviz.grading._feedback.report import Report
@@ -40,8 +40,14 @@ def results_json(row: Mapping[str, Any], warning: str = "") -> bytes:
 
 def as_text(row: Mapping[str, Any]) -> str:
     """Return all of a result as plain text."""
-    tests = map("{name}: {score} of {max_score}\n{output}".format_map, map(_test, row["checks"]))
-    return "\n\n".join([_summary(row), *tests])
+    return "\n\n".join([_summary(row), checks_as_text(row["checks"])])
+
+
+def checks_as_text(checks: Iterable[Mapping[str, Any]]) -> str:
+    """Return the points and the feedback of each check as plain text."""
+    return "\n\n".join(
+        map("{name}: {score} of {max_score}\n{output}".format_map, map(_test, checks))
+    )
 
 
 def _summary(row: Mapping[str, Any]) -> str:

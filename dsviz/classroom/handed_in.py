@@ -14,38 +14,25 @@ from typing import Any
 
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 
-from dsviz.classroom.packed import CannotUnpack
-from dsviz.classroom.students import NoNotebook, notebook_at, plain_name
-from dsviz.errors import DsvizError
-from dsviz.grading._notebook.lab_versions import Version1Error
-from dsviz.grading.lab import lab_names
-from dsviz.grading.submission import grade_id, notebook_of, parsed, source_of
+from dsviz.grading.lab import Lab, lab_names
+from dsviz.grading.submission import grade_id, source_of, submitted
 
 MAX_TEXT = 20_000  # characters of a cell that is no answer; who reads more?
 
 
-def rebuilt(path: Path, master: Any) -> Any:
-    """Return the notebook handed in at `path`, with the graded cells of `master`.
+def rebuilt(notebook: dict[str, Any] | None, master: Any, lab: Lab, why_not: str = "") -> Any:
+    """Return a stored notebook, with the graded cells of `master`.
 
-    What cannot be read becomes the master's cells without answers, after a sentence that says why.
-    Raises `NoNotebook`, `CannotUnpack` or `Version1Error` where nothing could get a mark.
+    Without one, return the master's cells without answers, after the sentence `why_not`.
     """
     wanted = {
         cell.metadata.nbgrader.grade_id: cell
         for cell in master.cells
         if "grade_id" in cell.metadata.get("nbgrader", {})
     }
-    given: list[Any] = []
-    chosen: dict[str, str] = {}
-    cells: list[Any] = []
-    try:
-        content = notebook_at(path)
-        given = notebook_of(content, path)["cells"]
-        chosen = parsed(content, plain_name(path)).cells
-    except (NoNotebook, CannotUnpack, Version1Error):
-        raise  # nbgrader then says that this student has no mark yet
-    except DsvizError as error:
-        cells.append(new_markdown_cell(str(error).replace(str(path), path.name)))
+    given: list[Any] = notebook["cells"] if notebook else []
+    chosen = submitted(notebook, lab).cells if notebook else {}
+    cells: list[Any] = [] if notebook else [new_markdown_cell(why_not)]
     last = {grade_id(cell, wanted): place for place, cell in enumerate(given)}
     for place, cell in enumerate(given):
         name = grade_id(cell, wanted)

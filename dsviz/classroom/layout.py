@@ -4,23 +4,36 @@ from __future__ import annotations
 
 import os
 import re
-from collections import Counter, defaultdict
-from collections.abc import Sequence
-from dataclasses import replace
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from hashlib import sha256
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from dsviz.classroom._copies import is_blank, is_reference
-from dsviz.classroom.packed import is_zip
-from dsviz.classroom.platforms import CANVAS, MOODLE, Submitter
-from dsviz.classroom.students import class_folder, lab_at, notebook_at, plain_name, submissions
+from dsviz.classroom._record.facts import Attempt
+from dsviz.classroom._record.notebooks import trimmed
+from dsviz.classroom.packed import CannotUnpack, is_zip
+from dsviz.classroom.platforms import CANVAS, Submitter
+from dsviz.classroom.students import (
+    NoNotebook,
+    class_folder,
+    lab_at,
+    notebook_at,
+    plain_name,
+    submissions,
+)
 from dsviz.errors import DsvizError
+from dsviz.grading._lab_data.custom import NEEDS_ITS_COURSE
+from dsviz.grading._notebook.lab_versions import Version1Error
 from dsviz.grading.lab import lab_names
-from dsviz.grading.submission import parsed
+from dsviz.grading.submission import notebook_of, parsed
 
 # What Jupyter, browsers and file managers append to the name of a copy.
 _COPY = r"([ _-]*(copy|newer)[ _-]*\d*| ?\(\d+\)|-\d)*(\.\w+)*"
+
+#: By the hash of their files, the attempts whose notebooks are stored, and need not be read again.
+Known = Mapping[str, Attempt]
 
 
 class Entry(NamedTuple):
@@ -33,9 +46,14 @@ class Entry(NamedTuple):
     content: str = ""  # a hash of the notebook
     is_reference: bool = False
     is_blank: bool = False
+    notebook: dict[str, Any] | None = None  # what is stored of it, unless that has been done
+    problem: str = ""  # why it cannot be graded
+    is_zero: bool = False  # it is named like a lab, but is no notebook
 
 
-def collect(roots: Sequence[Path], out: Path, by_folder: bool = False) -> dict[Path, list[Entry]]:
+def collect(
+    roots: Sequence[Path], out: Path, by_folder: bool = False, known: Known | None = None
+) -> dict[Path, list[Entry]]:
     """Return the submissions in each root, apart from the results in `out`.
 
     Raises DsvizError when a folder could be either a student or a class, unless `by_folder` says
@@ -45,22 +63,50 @@ def collect(roots: Sequence[Path], out: Path, by_folder: bool = False) -> dict[P
     found: dict[Path, list[Entry]] = {}
     for root in roots:
         own = [(s, p) for s, p in submissions(root) if not p.resolve().is_relative_to(results)]
-        found[root] = without_our_own([entry_of(submitter, path, root) for submitter, path in own])
+        found[root] = without_our_own([entry_of(*one, root, known) for one in own])
         if not by_folder and class_folder(root).name != "submitted":
             _refuse_hidden_classes(root, found[root])
         _refuse_false_canvas(found[root])
-    return _namesakes_apart(found)
+    return found
 
 
-def entry_of(submitter: Submitter, path: Path, root: Path) -> Entry:
+def entry_of(submitter: Submitter, path: Path, root: Path, known: Known | None = None) -> Entry:
     """Read what a submitter's file is."""
+    entry = Entry(submitter, path, "", root)
     try:
         content = notebook_at(path)
+        entry = entry._replace(content=sha256(content).hexdigest())
+        if known and (old := known.get(entry.content)):
+            return entry._replace(lab=old.lab, is_reference=old.is_reference, is_blank=old.is_blank)
         read = parsed(content, plain_name(path))
-    except DsvizError:
-        return Entry(submitter, path, lab_at(path), root)
-    digest = sha256(content).hexdigest()
-    return Entry(submitter, path, read.lab.slug, root, digest, is_reference(read), is_blank(read))
+        if read._lacks_its_course:
+            raise DsvizError(NEEDS_ITS_COURSE)
+    except DsvizError as error:
+        return _refused(entry, error)
+    return entry._replace(
+        lab=read.lab.slug,
+        is_reference=is_reference(read),
+        is_blank=is_blank(read),
+        notebook=trimmed(notebook_of(content, path)),
+    )
+
+
+def _refused(entry: Entry, error: DsvizError) -> Entry:
+    """A file that is no notebook is worth nothing where its name says which lab it should be."""
+    named, file = plain_name(entry.path), file_of(entry)
+    problem = str(error).replace(str(entry.path), file).replace(str(named), file)
+    if isinstance(error, Version1Error):
+        return entry._replace(lab=error.lab, problem=problem)
+    lab = next((slug for slug in lab_names() if slug in (named.stem, named.parent.name)), "")
+    is_theirs = not isinstance(error, NoNotebook | CannotUnpack) and problem != NEEDS_ITS_COURSE
+    return entry._replace(
+        lab=lab or lab_at(entry.path), problem=problem, is_zero=bool(lab) and is_theirs
+    )
+
+
+def file_of(entry: Entry) -> str:
+    """Return an entry's path within its download."""
+    return str(entry.path.relative_to(entry.root)) if entry.path != entry.root else entry.path.name
 
 
 def without_our_own(entries: list[Entry]) -> list[Entry]:
@@ -132,44 +178,3 @@ def _refuse_false_canvas(entries: Sequence[Entry]) -> None:
 def _is_named_after_a_lab(name: str) -> bool:
     labs = "|".join(["Untitled\\d*", *map(re.escape, lab_names())])
     return re.fullmatch(f"({labs}){_COPY}", name, re.IGNORECASE) is not None
-
-
-def _namesakes_apart(found: dict[Path, list[Entry]]) -> dict[Path, list[Entry]]:
-    """Prefix a folder name with its section if another section has the same name.
-
-    Roots with a lab in common are sections. Others are different assignments of the same class.
-    """
-    labs = {root: {entry.lab for entry in entries} - {""} for root, entries in found.items()}
-    names = {
-        root: {entry.submitter.label for entry in entries if not entry.submitter.platform}
-        for root, entries in found.items()
-    }
-
-    def apart(root: Path, entry: Entry) -> Entry:
-        label = entry.submitter.label
-        sections = [other for other in found if other != root and labs[other] & labs[root]]
-        if entry.submitter.platform or not any(label in names[other] for other in sections):
-            return entry
-        section = root.relative_to(os.path.commonpath(list(found))).as_posix()
-        return entry._replace(submitter=replace(entry.submitter, label=f"{section}/{label}"))
-
-    return {root: [apart(root, entry) for entry in entries] for root, entries in found.items()}
-
-
-def overview_names(labs: Sequence[tuple[Submitter, str]]) -> dict[str, list[str]]:
-    """Return the lines of ``grades.csv`` that each label's grades go to.
-
-    Each member of a group has a line. Moodle gives a student a new number for every assignment,
-    so its students are listed by name, unless two of them share a name in some lab.
-    """
-    moodle = {(one.people[0].name, lab, one.key) for one, lab in labs if one.platform == MOODLE}
-    shared = {name for (name, _), n in Counter(one[:2] for one in moodle).items() if n > 1}
-    names = {}
-    for submitter, _ in labs:
-        first = submitter.people[0]
-        if submitter.platform == MOODLE and first.name not in shared:
-            names[submitter.label] = [first.name]
-        else:
-            group = len(submitter.people) > 1
-            names[submitter.label] = [*map(str, submitter.people)] if group else [submitter.label]
-    return names

@@ -1,27 +1,32 @@
 """nbgrader with this judge: it keeps the exchange, the gradebook and the forms; we give the marks.
 
 nbgrader's own autograding runs a student's notebook in a kernel and believes what it prints. Here
-`JudgeExecute` stands in place of its `Execute`: nothing of the notebook is run, the judge marks
-the graded cells of the file that was handed in, and the outputs that nbgrader reads the points
-from are written by us. What nbgrader itself gets to see is made by `dsviz.classroom.handed_in`.
+`JudgeExecute` stands in place of its `Execute`: nothing of the notebook is run, what was handed in
+is added to the term's record and graded there, and the outputs that nbgrader reads the points
+from show the student's standing. What nbgrader itself gets to see is made by
+`dsviz.classroom.handed_in`.
 """
 
 from __future__ import annotations
 
-import dataclasses
+import json
+import shutil
 import warnings
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 
-from nbconvert.exporters import NotebookExporter
+from nbconvert.exporters import HTMLExporter, NotebookExporter
 from nbconvert.exporters.exporter import ResourcesDict
 from nbconvert.preprocessors import ClearMetadataPreprocessor, CSSHTMLHeaderPreprocessor
-from nbformat.v4 import new_output
 from nbgrader.api import Gradebook
-from nbgrader.converters import GenerateAssignment
+from nbgrader.converters import Autograde, GenerateAssignment, NbGraderException
 from nbgrader.preprocessors import (
     CheckCellMetadata,
     ClearSolutions,
+    GetGrades,
     IgnorePattern,
     LimitOutput,
     SaveAutoGrades,
@@ -30,34 +35,48 @@ from nbgrader.preprocessors.base import NbGraderPreprocessor
 from traitlets import Bool, Unicode
 
 from dsviz.classroom import _nbgrader_course as own_course
-from dsviz.classroom._copies import REVIEW_NOTE, is_blank, is_reference
 from dsviz.classroom._edits import graded_cells, points_in
+from dsviz.classroom._nbgrader_copies import (
+    fill_cells,
+    in_utc,
+    metadata_for,
+    save_in_gradebook,
+    shown_attempt,
+)
+from dsviz.classroom._nbgrader_exchange import Collect, ReleaseFeedback
+from dsviz.classroom._nbgrader_gradebook import STAMP
+from dsviz.classroom._nbgrader_record import (
+    collect_submitted,
+    opened_record,
+    places_of,
+    standings_by_account,
+)
+from dsviz.classroom._record.attention import about_the_record
+from dsviz.classroom._record.grading import Grader
+from dsviz.classroom._record.record import Record
+from dsviz.classroom._record.standings import Scored, Standing, State
+from dsviz.classroom._record.views import Pages
 from dsviz.classroom.course import secret_in
-from dsviz.classroom.feedback import framed, page
 from dsviz.classroom.handed_in import by_names_of_labs, rebuilt
+from dsviz.classroom.many import Row
 from dsviz.classroom.nbgrader_export import FinalGrades
-from dsviz.classroom.resubmissions import _NEEDS_REVIEW, ReleaseFeedback, forget_if_changed, stamped
-from dsviz.classroom.students import standing_for, submission_at
+from dsviz.classroom.progress import with_progress
+from dsviz.classroom.work import Task, graded
 from dsviz.content._installation import require_full_package
 from dsviz.errors import DsvizError
-from dsviz.grading._notebook.lab_versions import Version1Error
-from dsviz.grading._search.judging import thorough_lab
-from dsviz.grading.grade import grade
-from dsviz.grading.lab import Lab, Mark, Result, rounded, table
+from dsviz.grading.lab import Lab, rounded
 from dsviz.grading.release import STUB, ClearLabSolutions
 from dsviz.grading.sandbox.isolation import require_full_sandbox
-from dsviz.grading.submission import Submission
-from dsviz.grading.variant import variant
 
 _GENERATE = "nbgrader does not have the current points; run its `generate_assignment {} --force`"
-_BESIDE_BLANK = f"beside the unsolved lab, {REVIEW_NOTE}"
+_NOT_STORED = "An earlier release has graded this attempt, and has not stored its notebook."
 
 
 class JudgeExecute(NbGraderPreprocessor):
     """Writes the judge's marks into the graded cells of a notebook, and runs none of it."""
 
     secret = Unicode(
-        "", help="path to the course secret, which gives each student different hidden seeds"
+        "", help="path to the course secret, from which the hidden seeds of the class are derived"
     ).tag(config=True)
     thorough = Bool(
         True, help="search much longer; without it, grades are previews and are not exported"
@@ -75,75 +94,20 @@ class JudgeExecute(NbGraderPreprocessor):
             secret_in(Path(self.secret))
 
     def preprocess(self, nb: Any, resources: dict) -> tuple[Any, dict]:
-        """Mark a notebook. Raises `InfrastructureError` when it cannot be judged: try again."""
-        self.require_ready()
-        about = resources["nbgrader"]
-        assignment = self.parent.assignments[about["assignment"]]
-        assignment.save_dates()
-        asked = _graded_cells(nb, assignment.lab)
-        self._name_points_set_by_hand(about)
-        try:
-            found, is_copy = _counting(_submitted(self.parent.parent.coursedir, about))
-        except Version1Error:
-            raise  # nbgrader then says that this student has no mark yet
-        except DsvizError as error:
-            return self._filled(nb, {}, Result("", (), (f"{error}.",))), resources
-        handed_in = list(found.values())
-        if self.secret:
-            lab = variant(handed_in[0].lab, secret_in(Path(self.secret)))
-            handed_in = [dataclasses.replace(submission, lab=lab) for submission in handed_in]
-        if self.thorough:
-            handed_in = [dataclasses.replace(one, lab=thorough_lab(one.lab)) for one in handed_in]
-        # Of several notebooks the best one counts, as in the grades of `dsviz grade`.
-        graded = [(grade(submission), submission) for submission in handed_in]
-        result, submission = max(graded, key=lambda pair: pair[0].points)
-        # A review may raise the points of a notebook that is not the best one yet.
-        unclear = [one for one, _ in graded if one.to_dict().get("needs_review")]
-        if is_copy:
-            note = REVIEW_NOTE if is_reference(submission) else _BESIDE_BLANK
-            result = dataclasses.replace(result, notes=(note, *result.notes))
-            unclear = [result]
-        if late := assignment.late(about["student"]):
-            result = late.applied_to(result)
-            resources[own_course.PENALTY] = rounded((late.share or 0) * result.max)
-            self.log.warning("%s: %s.", about["student"], result.notes[0])
-            unclear += [result] * bool(late.share is None and result.points)
-        if unclear:
-            self._ask_for_review(about, unclear[0])
-            resources[_NEEDS_REVIEW] = True
-        html = page(result, submission.lab.title, about["student"], f"{about['notebook']}.ipynb")
-        return self._filled(nb, asked, result, html), resources
-
-    def _ask_for_review(self, about: dict[str, str], result: Result) -> None:
-        """Warn, and flag the submission. Instructors set flags too, so only they remove one."""
+        """Show the student's standing, and tell the instructor what is special about it."""
+        about, exporter = resources["nbgrader"], self.parent
         student, lab = about["student"], about["assignment"]
-        notes = ". ".join(result.notes)
-        self.log.warning("Review %s's grade for %s by hand. %s.", student, lab, notes)
-        with Gradebook(about["db_url"]) as book:
-            book.find_submission_notebook(about["notebook"], lab, student).flagged = True
-            book.db.commit()
-
-    def _name_points_set_by_hand(self, about: dict[str, str]) -> None:
-        student, lab = about["student"], about["assignment"]
-        with Gradebook(about["db_url"]) as book:
-            grades = book.find_submission_notebook(about["notebook"], lab, student).grades
-            if any(one.manual_score is not None for one in grades):
-                self.log.warning("%s keeps the points that you set by hand for %s.", student, lab)
-
-    def _filled(self, nb: Any, asked: dict[str, str], result: Result, html: str = "") -> Any:
-        marks, said = result.marks, ". ".join(result.notes)
-        for cell in nb.cells:
-            about = cell.metadata.get("nbgrader", {})
-            if cell.cell_type != "code":
-                continue
-            cell.outputs = []
-            if not about.get("grade"):
-                continue
-            own = [m for m in marks if about.get("grade_id") == asked.get(m.name, "check-all")]
-            points = rounded(sum(m.points * result._custom.weight(m.name) for m in own))
-            shown = html if about.get("grade_id") == "check-all" else ""
-            cell.outputs = _outputs(own, min(points, about["points"]), said, shown)
-        return nb
+        standing, scored = exporter.shown(student, lab)
+        if scored.penalty:
+            self.log.warning("%s: %s.", student, scored.late_note)
+        if standing.state == State.REVIEW:
+            self.log.warning("Review %s's grade for %s by hand. %s.", student, lab, standing.reason)
+        elif standing.decision:
+            self.log.warning("%s keeps the points that you set by hand for %s.", student, lab)
+        cells = _graded_cells(nb, exporter.record.course.lab(lab))
+        fill_cells(nb, cells, standing, scored, exporter.pages)
+        save_in_gradebook(about["db_url"], student, standing, scored)
+        return nb, resources
 
 
 class SubmissionExporter(NotebookExporter):
@@ -151,86 +115,147 @@ class SubmissionExporter(NotebookExporter):
 
     def __init__(self, *args: Any, **kw: Any) -> None:
         super().__init__(*args, **kw)
-        self._judge = judge = JudgeExecute(parent=self)
-        if getattr(self.parent, "_sanitizing", False):
-            with own_course.refusing(self.log, "graded"):
-                judge.require_ready()
-                self.assignments = self._ready()
-            if not judge.thorough:
-                self.log.warning("These grades are a preview, which `nbgrader export` leaves out.")
-            for notebooks in self.parent.assignments.values():
-                notebook = Path(notebooks[0])
-                added = self.assignments[notebook.parent.name].stamp(notebook.parent.parent.name)
-                forget_if_changed(self.parent.coursedir, notebook, judge, self.parent.force, added)
+        judge, coursedir = JudgeExecute(parent=self), self.parent.coursedir
+        with own_course.refusing(self.log, "graded"):
+            judge.require_ready()
+            with opened_record(coursedir, self.config) as record:
+                by_names_of_labs(self.parent)
+                excluded = coursedir.student_id_exclude.split(",")
+                folders = map(Path, sorted(self.parent.assignments))
+                self._folders = [one for one in folders if one.parent.name not in excluded]
+                self._prepare_gradebook(record)
+                self.record = record if judge.thorough else self._preview_of(record)
+                self._grade(judge)
+        self.pages = Pages(self.record.store, self.record.policy())
+        for problem in (
+            *about_the_record(self.record),
+            *self.record.standings().deadlines.mistakes,
+        ):
+            self.log.warning("%s", problem)
+        for folder in self._folders:
+            student, lab = folder.parent.name, folder.name
+            if self.parent.force or _is_outdated(coursedir, student, lab, self._standings):
+                for step in (coursedir.autograded_directory, coursedir.feedback_directory):
+                    shutil.rmtree(coursedir.format_path(step, student, lab), ignore_errors=True)
 
-    def _ready(self) -> dict[str, own_course.Assignment]:
-        """Return the labs to grade. Raises if one of them cannot be graded as it was generated."""
-        coursedir = self.parent.coursedir
-        course = own_course.course_of(coursedir)
-        by_names_of_labs(self.parent)
-        slugs = sorted({Path(folder).name for folder in self.parent.assignments})
-        assignments = {
-            slug: own_course.Assignment(course, slug, coursedir, self.config) for slug in slugs
-        }
-        with Gradebook(coursedir.db_url) as book:
-            generated = {one.name: one.max_score for one in book.assignments}
-        for slug, assignment in assignments.items():
-            if rounded(generated.get(slug, 0)) != assignment.lab.worth:
-                raise DsvizError(_GENERATE.format(slug))
-            course.try_out(slug, thorough=False)
-            assignment.save_dates()
-        return assignments
+    def _prepare_gradebook(self, record: Record) -> None:
+        """Copy the due dates. Raises if a lab cannot be graded as it was generated."""
+        course = record.course
+        with Gradebook(self.parent.coursedir.db_url) as book:
+            generated = {one.name: one for one in book.assignments}
+            for slug in sorted({folder.name for folder in self._folders}):
+                worth = course.lab(slug).worth
+                if slug not in generated or rounded(generated[slug].max_score) != worth:
+                    raise DsvizError(_GENERATE.format(slug))
+                if course.term and slug in course.term.due:
+                    generated[slug].duedate = in_utc(course.term.due[slug])
+            book.db.commit()
+
+    def _preview_of(self, record: Record) -> Record:
+        self.log.warning("These grades are a preview, which `nbgrader export` leaves out.")
+        self._temporary = TemporaryDirectory()  # a preview stores no fact
+        return Record(Path(self._temporary.name), record.course, record.home, base=record)
+
+    def _grade(self, judge: JudgeExecute) -> None:
+        """Collect and grade the submissions. --force also repeats another version's grades."""
+        record, labs = self.record, sorted({folder.name for folder in self._folders})
+        collect_submitted(record, places_of(self.parent.coursedir).submitted, self._folders)
+        students = sorted({folder.parent.name for folder in self._folders})
+        before = standings_by_account(record, students, labs)
+        # A notebook in another lab's folder counts for its own lab.
+        everything = standings_by_account(record, students, sorted(record.policy().labs))
+        chosen = [
+            standing
+            for (_, lab), standing in everything.items()
+            if lab in labs or any(one.attempt.assignment in labs for one in standing.attempts)
+        ]
+        secret = secret_in(Path(judge.secret)) if judge.secret else ""
+        regrade = self.parent.force and judge.thorough
+        record.grade(
+            chosen, Grader(secret, judge.thorough, not judge.no_sandbox, regrade), _run, labs
+        )
+        record.decide()
+        self._standings = standings_by_account(record, students, labs)
+        for (student, lab), now in self._standings.items():
+            if (old := before[student, lab].points) not in (None, now.points):
+                self.log.warning(
+                    "%s's grade for %s has changed: %s -> %s.", student, lab, old, now.points
+                )
+
+    def shown(self, student: str, lab: str) -> tuple[Standing, Scored]:
+        """Return a standing with the attempt to show. Raises DsvizError if none has a grade."""
+        standing = self._standings.get((student, lab))
+        if (scored := shown_attempt(standing)) is None:
+            reason = standing.reason if standing else "the student has been erased"
+            raise DsvizError(reason or "no attempt has a grade from the grader")
+        return standing, scored
 
     def from_filename(
         self, filename: str, resources: ResourcesDict | None = None, **kw: Any
     ) -> tuple[str, ResourcesDict]:
         """Return what nbgrader writes: first its copy of a submission, then the graded one."""
-        course, about = self.parent.coursedir, resources["nbgrader"]
-        handed_in = _submitted(course, about)
-        lab = self.assignments[about["assignment"]]
+        about, course = resources["nbgrader"], self.record.course
+        lab = about["assignment"]
+        standing, scored = self.shown(about["student"], lab)
         if not getattr(self.parent, "_sanitizing", False):
-            graded, resources = super().from_filename(filename, resources=resources, **kw)
-            needs_review = bool(resources.get(_NEEDS_REVIEW))
-            return stamped(graded, course, handed_in, self._judge, needs_review, lab), resources
-        master = lab.course.master(about["assignment"])
-        try:
-            shown = next(iter(_counting(handed_in)[0]))
-        except DsvizError:
-            shown = standing_for(handed_in)[0]
-        return self.from_notebook_node(rebuilt(shown, master), resources=resources, **kw)
+            text, resources = super().from_filename(filename, resources=resources, **kw)
+            data = json.loads(text)
+            data["metadata"] |= metadata_for(standing, scored)
+            return json.dumps(data, indent=1) + "\n", resources
+        notebook = self.record.store.blob(scored.work)
+        made = rebuilt(notebook, course.master(lab), course.lab(lab), scored.problem or _NOT_STORED)
+        return self.from_notebook_node(made, resources=resources, **kw)
 
 
-def _submitted(course: Any, about: dict[str, str]) -> Path:
-    where = (course.submitted_directory, about["student"], about["assignment"])
-    return Path(course.format_path(*where)) / f"{about['notebook']}.ipynb"
+def _run(tasks: Sequence[Task]) -> Iterator[tuple[int, Row]]:
+    """Grade in this process, which may be a server's, and use every core for each notebook."""
+    return with_progress(enumerate(graded(task, cores=None) for task in tasks), tasks, 1)
 
 
-def _counting(path: Path) -> tuple[dict[Path, Submission], bool]:
-    """Return the notebooks that may count, and whether the only work is our reference solution.
+def _is_outdated(coursedir: Any, student: str, lab: str, standings: dict) -> bool:
+    """Whether a graded copy shows something else than the student's standing."""
+    standing = standings.get((student, lab))
+    if (scored := shown_attempt(standing)) is None:
+        return True
+    about = places_of(coursedir).graded_copy(student, lab)["metadata"]
+    return about.get(STAMP) != metadata_for(standing, scored)[STAMP]
 
-    Reads the files themselves, as `dsviz grade` does, and not what nbgrader made of them. Raises
-    DsvizError if none is a notebook of the lab.
-    """
-    lab = path.parent.name
-    found: dict[Path, Submission] = {}
-    problems = []
-    for file in standing_for(path):
-        try:
-            submission = submission_at(file)
-        except Version1Error:
-            raise
-        except DsvizError as error:
-            problems.append(str(error).replace(str(file), file.name))
-            continue
-        if submission.lab.slug != lab:
-            problems.append(f"this notebook is for {submission.lab.slug}, not for {lab}")
-        elif submission not in found.values():
-            found[file] = submission
-    if not found:
-        raise DsvizError(problems[0])
-    own = {file: one for file, one in found.items() if not is_reference(one)}
-    started = {file: one for file, one in own.items() if not is_blank(one)}
-    return started or own or found, not started and len(own) < len(found)
+
+class FeedbackExporter(HTMLExporter):
+    """Brings the graded copies up to date first, because a date or a decision may have changed."""
+
+    def __init__(self, *args: Any, **kw: Any) -> None:
+        super().__init__(*args, **kw)
+        coursedir = self.parent.coursedir
+        pairs = [(Path(one).parent.name, Path(one).name) for one in self.parent.assignments]
+        self._read(pairs)
+        if any(_is_outdated(coursedir, *pair, self.standings) for pair in pairs):
+            with suppress(NbGraderException):  # it has named those whom it could not grade
+                Autograde(coursedir=coursedir, parent=self.parent.parent).start()
+            self.parent.init_notebooks()
+            self._read(pairs)
+
+    def _read(self, pairs: Sequence[tuple[str, str]]) -> None:
+        students, labs = ({*names} for names in zip(*pairs, strict=True))
+        with (
+            own_course.refusing(self.log, "generated"),
+            opened_record(self.parent.coursedir, self.config) as record,
+        ):
+            self.standings = standings_by_account(record, students, sorted(labs))
+
+
+class FeedbackGrades(GetGrades):
+    """Shows the student's grade as the score, which the gradebook may lack."""
+
+    def preprocess(self, nb: Any, resources: Any) -> tuple[Any, Any]:
+        """Read the grades for a page of feedback."""
+        nb, resources = super().preprocess(nb, resources)
+        about = resources["nbgrader"]
+        standing = self.parent.standings.get((about["student"], about["assignment"]))
+        if standing and standing.points is not None and not standing.under_review:
+            about["score"] = float(standing.points)
+        about["score"] = max(0.0, round(about["score"], 2))
+        return nb, resources
 
 
 def _graded_cells(nb: Any, lab: Lab) -> dict[str, str]:
@@ -244,22 +269,6 @@ def _graded_cells(nb: Any, lab: Lab) -> dict[str, str]:
         if rounded(worth.get(cell, -1)) != rounded(points[cell] * lab._custom.weight(name)):
             raise DsvizError(_GENERATE.format(lab.slug))
     return asked
-
-
-def _outputs(marks: list[Mark], points: float, said: str, html: str) -> list[Any]:
-    """Return what nbgrader reads the points from, and people the reasons: the page of feedback,
-    which nbgrader shows to graders and hands back to learners, or text."""
-    text = "\n\n".join(part for part in (table(marks) if marks else "", said) if part)
-    if html:
-        data = {"text/plain": text, "text/html": framed(html)}
-        shown = [new_output("display_data", data=data)]
-    else:
-        shown = [new_output("stream", name="stdout", text=text + "\n")]
-    if points:
-        shown.append(new_output("execute_result", data={"text/plain": str(points)}))
-    else:
-        shown.append(new_output("error", ename="NoPoints", evalue="0 points", traceback=[]))
-    return shown
 
 
 def configure(c: Any, course: Path, name: str = "dsviz") -> None:
@@ -286,12 +295,13 @@ def configure(c: Any, course: Path, name: str = "dsviz") -> None:
         ClearMetadataPreprocessor,
         LimitOutput,
         SaveAutoGrades,
-        own_course.TermPenalties,
         CheckCellMetadata,
     ]
+    c.ExchangeFactory.collect = Collect
     c.ExchangeFactory.release_feedback = ReleaseFeedback
     c.ExportApp.plugin_class = FinalGrades
-    c.GenerateFeedback.preprocessors = [own_course.FeedbackGrades, CSSHTMLHeaderPreprocessor]
+    c.GenerateFeedback.exporter_class = FeedbackExporter
+    c.GenerateFeedback.preprocessors = [FeedbackGrades, CSSHTMLHeaderPreprocessor]
     c.GenerateFeedback.force = True  # or a page keeps its points after you have changed them
     c.LimitOutput.max_lines = 200
     c.JudgeExecute.secret = str(course / "course.secret")

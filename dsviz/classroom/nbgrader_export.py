@@ -1,20 +1,29 @@
-"""``nbgrader export``, without the scores that must not be imported yet."""
+"""``nbgrader export``: the standings of the term's record, in nbgrader's table."""
 
 from __future__ import annotations
 
 import csv
 import io
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from nbgrader.api import Gradebook, MissingEntry
+from nbgrader.api import Gradebook, Student
 from nbgrader.plugins import ExportPlugin
 
-from dsviz._files import write_atomically
+from dsviz._files import record_output, write_output
 from dsviz.classroom._folder import CourseError
-from dsviz.classroom._nbgrader_course import Assignment, course_of
-from dsviz.classroom.resubmissions import why_not_final
+from dsviz.classroom._nbgrader_copies import in_utc
+from dsviz.classroom._nbgrader_record import (
+    collect_submitted,
+    opened_record,
+    places_of,
+    standings_by_account,
+)
+from dsviz.classroom._record.attention import about_the_record
+from dsviz.classroom._record.facts import Action
+from dsviz.classroom._record.record import Record
+from dsviz.classroom._record.standings import WAITING, Standing, State
+from dsviz.classroom.spreadsheet import as_text
 from dsviz.errors import DsvizError
 
 # nbgrader's own. Its exporter cannot leave a score out, and does not quote a comma in a name.
@@ -25,83 +34,93 @@ _COLUMNS = (
 
 
 class FinalGrades(ExportPlugin):  # type: ignore[misc]
-    """Writes nbgrader's CSV file. A score that is not final is empty, and the exit status is 1."""
+    """Writes nbgrader's CSV file. If a score is not final, the exit status is 1."""
 
     def export(self, gradebook: Gradebook) -> None:
-        """Write the file, and name each student whose score it lacks."""
-        path = Path(self.to or "grades.csv")
-        if path.is_file() and not _is_export(path):
-            self.parent.fail("%s is not an earlier export. Choose another file with --to.", path)
-        pending = {(lab, student): why for lab, student, why in self._pending(gradebook)}
-        text = io.StringIO()
-        table = csv.writer(text, lineterminator="\n")
-        table.writerow(_COLUMNS)
-        for lab in gradebook.assignments:
-            for student in gradebook.students:
-                if self._is_selected(lab.name, student.id):
-                    is_final = (lab.name, student.id) not in pending
-                    table.writerow(_row(gradebook, lab, student, is_final))
-        self._write(path, text.getvalue())
-        for (lab, student), why in pending.items():
-            self.log.error("%s has no score for %s: %s.", student, lab, why)
-        if pending:
-            self.parent.fail("%s has all other scores.", path)
-
-    def _is_selected(self, lab: str, student: str) -> bool:
-        options = ((lab, self.assignment), (student, self.student))
-        return all(not chosen or name in map(str, chosen) for name, chosen in options)
-
-    def _pending(self, gradebook: Gradebook) -> Iterator[tuple[str, str, str]]:
-        """Go by the folders, because the gradebook lacks a student who has never been graded."""
-        coursedir = self.parent.coursedir
+        """Write the file, and name each student whose score may still change."""
+        path, coursedir = Path(self.to or "grades.csv"), self.parent.coursedir
+        labs = [one for one in gradebook.assignments if _is_chosen(one.name, self.assignment)]
+        root = places_of(coursedir).submitted
+        # The gradebook lacks a student who has never been graded.
+        folders = [one for lab in labs for one in sorted(root.glob(f"[!.]*/{lab.name}"))]
+        students = {one.id: one for one in gradebook.students}
+        for id in sorted({one.parent.name for one in folders} - students.keys()):
+            students[id] = Student(id=id)
+        chosen = [id for id in students if _is_chosen(id, self.student)]
         try:
-            course = course_of(coursedir)
-        except DsvizError as error:
+            with opened_record(coursedir, self.config) as record:
+                collect_submitted(record, root, folders)
+                record.decide()
+                standings = standings_by_account(record, chosen, [one.name for one in labs])
+                rows = [
+                    _row(record, lab, students[id], standings.get((id, lab.name)))
+                    for lab in labs
+                    for id in chosen
+                ]
+            self._write(path, rows)
+        except (DsvizError, CourseError) as error:
             self.parent.fail("Nothing was exported: %s", error)
-        for lab in gradebook.assignments:
-            folders = dict(_submitted(coursedir, lab.name))
-            everyone = sorted({*folders, *(one.id for one in gradebook.students)})
-            students = [one for one in everyone if self._is_selected(lab.name, one)]
-            try:
-                assignment = Assignment(course, lab.name, coursedir, self.config)
-            except (DsvizError, CourseError) as error:
-                yield from ((lab.name, student, str(error)) for student in students)
-                continue
-            for student in filter(folders.__contains__, students):
-                notebook = folders[student] / f"{lab.name}.ipynb"
-                if why := why_not_final(coursedir, notebook, assignment.stamp(student)):
-                    yield lab.name, student, why
-
-    def _write(self, path: Path, text: str) -> None:
-        self.log.info("Exporting grades to %s", path)
-        try:
-            if path.exists() and not path.is_file():  # such as /dev/stdout
-                path.write_text(text, encoding="utf-8")
-            else:
-                write_atomically(path.resolve(), text)
         except OSError as error:
-            self.parent.fail("Could not write %s: %s.", path, error.strerror)
+            self.parent.fail("Could not write %s: %s.", error.filename or path, error.strerror)
+        problems = about_the_record(record)
+        problems += filter(None, (_why_open(id, one) for (id, _), one in standings.items()))
+        for mistake in record.standings().deadlines.mistakes:
+            self.log.warning("%s.", mistake)
+        for problem in problems:
+            self.log.error("%s", problem)
+        if problems:
+            self.parent.fail("All other scores in %s are final.", path)
+
+    def _write(self, path: Path, rows: list[list[object]]) -> None:
+        self.log.info("Exporting grades to %s", path)
+        text = io.StringIO()
+        csv.writer(text, lineterminator="\n").writerows([_COLUMNS, *rows])
+        content = text.getvalue().encode(errors="backslashreplace")
+        if path.is_file() and path.read_bytes() == content:  # such as an earlier release's
+            record_output(path)
+        write_output(path, content)
 
 
-def _submitted(course: Any, lab: str) -> list[tuple[str, Path]]:
-    folders = sorted(Path(course.root, course.submitted_directory).glob(f"*/{lab}"))
-    return [(one.parent.name, one) for one in folders if not one.parent.name.startswith(".")]
+def _is_chosen(name: str, chosen: list[Any]) -> bool:
+    return not chosen or name in map(str, chosen)
 
 
-def _is_export(path: Path) -> bool:
-    heading = ",".join(_COLUMNS)
-    with path.open(encoding="utf-8-sig", errors="replace") as file:
-        return file.read(len(heading)) in ("", heading)
-
-
-def _row(gradebook: Gradebook, lab: Any, student: Any, is_final: bool) -> list[object]:
-    try:
-        submission = gradebook.find_submission(lab.name, student.id)
-    except MissingEntry:
-        timestamp, score, penalty = None, 0.0, 0.0
+def _why_open(student: str, standing: Standing) -> str:
+    lab = standing.lab
+    if standing.state == State.REVIEW and standing.under_review:
+        why = (
+            f"an attempt needs a review. {standing.reason}. To accept it, run `nbgrader autograde "
+            f"{lab}`, set any points in the formgrader, and clear the flag. For other choices, see "
+            "`python -m dsviz decide --help`"
+        )
+    elif standing.state == State.REVIEW:
+        why = f"{standing.reason}. Settle it with `python -m dsviz decide`"
+    elif standing.state == State.NOT_GRADED and standing.reason == WAITING:
+        why = f"a submission has not been graded. Run `nbgrader autograde {lab}`"
+    elif standing.state == State.NOT_GRADED:
+        why = f"a submission has not been graded: {standing.reason}"
     else:
-        timestamp, score = submission.timestamp, submission.score
-        penalty = min(score, submission.late_submission_penalty)
-    who = (student.id, student.last_name, student.first_name, student.email)
-    scores = (score, penalty, round(score - penalty, 2)) if is_final else (None,) * 3
-    return [lab.name, lab.duedate, timestamp, *who, *scores, lab.max_score]
+        return ""
+    if standing.points is None:
+        return f"{student} has no score for {lab}: {why}."
+    return f"{student} has an earlier attempt's score for {lab}: {why}."
+
+
+def _row(record: Record, lab: Any, student: Any, standing: Standing | None) -> list[object]:
+    counts, term = standing.counts if standing else None, record.course and record.course.term
+    scores: tuple[float | None, ...] = (0.0, 0.0, 0.0)
+    if standing and standing.points is None and standing.state != State.VOID:
+        scores = (None, None, None)
+    elif standing and standing.points is not None:
+        penalty = counts.penalty if counts else 0
+        if standing.decision:
+            is_adjusted = standing.decision.action == Action.ADJUST and counts is not None
+            penalty = counts.full_penalty if counts and is_adjusted and standing.points else 0
+        scores = tuple(
+            round(float(one), 2) for one in (standing.points + penalty, penalty, standing.points)
+        )
+    names = (student.id, student.last_name, student.first_name, student.email)
+    due = in_utc(term.due[lab.name]) if term and lab.name in term.due else lab.duedate
+    time = in_utc(counts.timing.time) if counts else None
+    most = float(standing.max) if standing and standing.max else lab.max_score
+    return [lab.name, due, time, *(as_text(one or "") for one in names), *scores, most]

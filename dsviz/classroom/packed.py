@@ -12,7 +12,7 @@ import os
 import re
 import struct
 import zlib
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
@@ -140,6 +140,14 @@ def beneath(path: Path) -> list[Path]:
         return []
     outer = path if path.is_dir() or is_zip(path) else _zip_around(path)
     return [] if outer is None else [f for f in files_below(outer) if path in f.parents]
+
+
+def zipped(files: Mapping[str, bytes]) -> bytes:
+    """Return a zip of these files."""
+    with ZipFile(content := io.BytesIO(), "w", ZIP_DEFLATED) as archive:
+        for name, data in files.items():
+            archive.writestr(name, data)
+    return content.getvalue()
 
 
 def _refuse(path: Path) -> None:

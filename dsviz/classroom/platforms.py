@@ -54,7 +54,7 @@ class Person:
 class Submitter:
     """Who handed in a file: one student, or a group.
 
-    `label` identifies them in every result, and determines their hidden seeds. `key` is the
+    `label` is what the download calls them. `key` is the
     platform's internal id, which means nothing to other platforms. `named` is the file or folder
     that the platform has made for this attempt, and `time` its time, as far as the export has one.
     """
@@ -93,6 +93,13 @@ def owners(folder: Path, files: Sequence[Path]) -> Owned:
             else:
                 label = name if (folder / name).is_dir() else _without_ending(name)
             yield from ((submitter_named(label), file) for file in own)
+
+
+def is_named_by_a_platform(folder: str) -> bool:
+    """Whether a folder has the name under which a platform exports one student's files."""
+    is_gradescopes = re.fullmatch(r"submission_\d+", folder) is not None
+    patterns = (_MOODLE, _BLACKBOARD, _BRIGHTSPACE)
+    return is_gradescopes or any(pattern.fullmatch(folder) for pattern in patterns)
 
 
 def submitter_named(label: str) -> Submitter:

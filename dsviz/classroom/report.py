@@ -4,112 +4,200 @@ from __future__ import annotations
 
 import json
 import re
-from collections import Counter
+from base64 import b64decode, b64encode
+from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
+from functools import partial
+from importlib.util import find_spec
 from pathlib import Path
 from statistics import median
 from typing import Any
 
 import jinja2
 
-from dsviz.classroom.many import Row, evidence_path, final_points
-from dsviz.classroom.similarity import Group, similar
+from dsviz.classroom._record.derived import Derived
+from dsviz.classroom._record.facts import digest
+from dsviz.classroom._record.policy import Policy
+from dsviz.classroom._record.standings import Scored, Standing, Standings, State
+from dsviz.classroom._record.store import Store
+from dsviz.classroom._record.views import Pages, name_of
+from dsviz.classroom.evidence import is_anonymous
+from dsviz.classroom.similarity import fingerprints, similar
 from dsviz.content._installation import notebooks_of
 from dsviz.draw.export import PLAYER_STYLES, player_script
 from dsviz.draw.theme import TOKENS
+from dsviz.grading._fingerprint import fingerprint
 from dsviz.grading._questions.rules import titles
-from dsviz.grading.lab import lab_named, lab_names, passing
+from dsviz.grading.lab import lab_named, passing
 from dsviz.grading.submission import source_of
 
 MOST_RULES = 5  # per lab
+MOST_SHOWN = 10  # submissions of one group of similar ones, whose code is shown
 _TEMPLATE = Path(__file__).parent / "templates" / "report.html"
 
 
-def class_pages(rows: Sequence[Row], out: Path) -> dict[str, bytes]:
-    """Return ``report.html`` and ``lecture.html``, for the rows that were graded into `out`."""
-    best: dict[str, dict[str, Row]] = {}
-    for row in sorted(
-        (row for row in rows if row["status"] == "marked"), key=lambda r: r["points"]
-    ):
-        best.setdefault(row["lab"], {})[row["student"]] = row
+def write_reports(
+    standings: Standings, policy: Policy, store: Store, pages: Pages, derived: Derived
+) -> None:
+    """Write ``report.html`` and ``lecture.html``. Only a lab that has changed is analyzed again."""
+    by_lab: dict[str, list[Standing]] = defaultdict(list)
+    for standing in standings.by_pair.values():
+        if standing.lab in policy.labs and _shown(standing):
+            by_lab[standing.lab].append(standing)
+    sections = [_Section(lab, by_lab[lab], store, pages, derived).data() for lab in sorted(by_lab)]
     template = jinja2.Template(_TEMPLATE.read_text("utf-8"), autoescape=True, trim_blocks=True)
     values = {
-        "labs": [_section(lab, best[lab], out) for lab in lab_names() if lab in best],
-        "reviews": [row for row in rows if row.get("needs_review")],
+        "labs": sections,
+        "reviews": [
+            _review(one) for one in standings.by_pair.values() if one.state == State.REVIEW
+        ],
         "tokens": {
             name: "".join(f"--{k}: {v};" for k, v in TOKENS[name].items()) for name in TOKENS
         },
         "player_css": "\n".join(sheet.read_text("utf-8") for sheet in PLAYER_STYLES),
         "script": player_script().replace("</script", "<\\/script"),
     }
-    return {
-        name: template.render(values, private=private).encode(errors="backslashreplace")
-        for name, private in (("report.html", True), ("lecture.html", False))
+    for name, private in (("report.html", True), ("lecture.html", False)):
+        derived.put(
+            name, template.render(values, private=private).encode(errors="backslashreplace")
+        )
+
+
+def _shown(standing: Standing) -> Scored | None:
+    """Return the attempt that counts, or else one that may."""
+    return standing.counts or next(iter(standing.under_review), None)
+
+
+def _review(standing: Standing) -> dict[str, Any]:
+    about = {"student": standing.student.label, "lab": standing.lab, "reason": standing.reason}
+    if not standing.under_review:
+        return about
+    scored = standing.under_review[0]
+    return about | {
+        "points": scored.points,
+        "max": scored.max,
+        "file": scored.attempt.file,
+        "feedback": f"feedback/{name_of(scored)}.html",
     }
 
 
-def _section(slug: str, rows: Mapping[str, Row], out: Path) -> dict[str, Any]:
-    lab = lab_named(slug)
-    unweighted = (final_points(row) * lab.points / row["max"] for row in rows.values())
-    points = [min(max(int(one), 0), lab.points) for one in unweighted]
-    evidence = {student: _evidence(out, row) for student, row in rows.items()}
-    code = {student: one["code"] for student, one in evidence.items()}
-    failed = Counter(
-        check.get("label") or check["name"]
-        for row in rows.values()
-        for check in row["checks"]
-        if not check["ok"]
-    )
-    groups: list[Group] | None
-    try:
-        groups = similar(slug, code)
-    except ImportError:
-        groups = None
-    return {
-        "slug": slug,
-        "title": lab.title,
-        "students": len(rows),
-        "passing": passing(lab.points),
-        "passed": sum(got >= passing(lab.points) for got in points),
-        "median": median(points),
-        "counts": [points.count(got) for got in range(lab.points + 1)],
-        "rules": _rules(slug, [one["runs"] for one in evidence.values()]),
-        "checks": failed.most_common(),
-        "groups": groups,
-        "code": code,
-    }
+class _Section:
+    """What the pages say about one lab."""
 
+    def __init__(
+        self, slug: str, standings: Sequence[Standing], store: Store, pages: Pages, derived: Derived
+    ) -> None:
+        self._lab, self._store, self._pages, self._derived = lab_named(slug), store, pages, derived
+        self._points: list[int] = []
+        self._attempts: dict[str, Scored] = {}  # by student or group
+        self._authors: dict[str, str] = defaultdict(str)  # by work
+        for standing in standings:
+            scored = _shown(standing)
+            assert scored is not None
+            points = scored.points if standing.points is None else standing.points
+            unweighted = int((points or 0) * self._lab.points / standing.max + 1e-9)
+            self._points.append(min(unweighted, self._lab.points))
+            label = scored.attempt.label if scored.attempt.is_group else standing.student.label
+            self._attempts[label] = scored
+            self._authors[scored.work] += f" {label} {standing.student.name}"
+        self._evidence = {
+            label: one.result.evidence if one.result else ""
+            for label, one in self._attempts.items()
+        }
 
-def _evidence(out: Path, row: Row) -> dict[str, Any]:
-    path = evidence_path(out, row)
-    if row["reason"] or not path.exists():  # the file was not a notebook
-        return {"code": [], "runs": {}}
-    return json.loads(path.read_text("utf-8"))
+    def data(self) -> dict[str, Any]:
+        slug, derived = self._lab.slug, self._derived
+        can_compare = find_spec("copydetect") is not None
+        prints = f"cache/fingerprints-{slug}.json"
+        if can_compare:
+            key = digest(sorted(self._evidence.values()))
+            derived.ensure(prints, key, partial(self._fingerprints, prints))
+        details = [one.result.details for one in self._attempts.values() if one.result]
+        key = digest(
+            self._points, self._evidence, details, self._authors, can_compare, fingerprint()
+        )
+        name = f"cache/report-{slug}.json"
+        derived.ensure(name, key, lambda: json.dumps(self._analyzed(derived.read(prints))).encode())
+        return dict(json.loads(derived.read(name) or b"{}")) | {"title": self._lab.title}
 
+    def _fingerprints(self, name: str) -> bytes:
+        """Return the fingerprints of each submission, of which those in the old file are reused."""
+        old = json.loads(self._derived.read(name) or b"{}")
+        return json.dumps(
+            {
+                id: old[id] if id in old else b64encode(fingerprints(self._code(id))).decode()
+                for id in sorted({*self._evidence.values()})
+            }
+        ).encode()
 
-def _rules(slug: str, runs: Sequence[Mapping[str, Any]]) -> list[dict[str, Any]]:
-    """Return the rules that most students broke, each with the shortest run that shows it."""
-    # Slow to import, and a learner's grade loads this module too.
-    from nbconvert.filters.markdown_mistune import markdown2html_mistune
+    def _code(self, evidence: str) -> list[str]:
+        return list((self._store.blob(evidence) or {"code": []})["code"])
 
-    counts = Counter(number for own in runs for number in own)
-    texts = rule_texts(slug)
-    rules = []
-    for number in sorted(counts, key=lambda n: (-counts[n], int(n)))[:MOST_RULES]:
-        found = (own[number] for own in runs if number in own)
-        run = min(found, key=lambda one: (not one.get("anonymous"), one["events"]))
-        rules.append(
+    def _analyzed(self, prints: bytes | None) -> dict[str, Any]:
+        lab, points = self._lab, self._points
+        failed = Counter(
+            check.get("label") or check["name"]
+            for scored in self._attempts.values()
+            for check in self._pages.details(scored)["checks"]
+            if not check["ok"]
+        )
+        return {
+            "slug": lab.slug,
+            "students": len(points),
+            "submissions": len(self._attempts),
+            "passing": passing(lab.points),
+            "passed": sum(got >= passing(lab.points) for got in points),
+            "median": median(points),
+            "counts": [points.count(got) for got in range(lab.points + 1)],
+            "rules": self._rules(),
+            "checks": failed.most_common(),
+            "groups": None if prints is None else self._groups(json.loads(prints)),
+        }
+
+    def _groups(self, prints: Mapping[str, str]) -> list[dict[str, Any]]:
+        own = {label: b64decode(prints[id]) for label, id in self._evidence.items()}
+        return [
+            group._asdict()
+            | {
+                "code": {
+                    one: self._code(self._evidence[one]) for one in group.students[:MOST_SHOWN]
+                }
+            }
+            for group in similar(self._lab.slug, own)
+        ]
+
+    def _rules(self) -> list[dict[str, Any]]:
+        """Return the rules that most students broke, each with the shortest run that shows it."""
+        counts: Counter[str] = Counter()
+        shortest: dict[str, dict[str, Any]] = {}
+        for label, scored in self._attempts.items():
+            for number, run in (
+                (self._store.blob(self._evidence[label]) or {}).get("runs", {}).items()
+            ):
+                counts[number] += 1
+                run["anonymous"] = is_anonymous(run, self._authors[scored.work])
+                shortest[number] = min(
+                    (shortest.get(number, run), run),
+                    key=lambda one: (not one["anonymous"], one["events"]),
+                )
+        if not counts:
+            return []
+        # Slow to import, and a learner's grade loads this module too.
+        from nbconvert.filters.markdown_mistune import markdown2html_mistune
+
+        texts = rule_texts(self._lab.slug)
+        return [
             {
                 "number": number,
                 "students": counts[number],
                 "text": markdown2html_mistune(texts.get(int(number), "")),
-                "report": run["report"],
-                "anonymous": run.get("anonymous"),
+                "report": shortest[number]["report"],
+                "anonymous": shortest[number]["anonymous"],
                 # Without any "<", nothing that a student wrote can end the script element.
-                "player": run["player"].replace("<", "\\u003c"),
+                "player": shortest[number]["player"].replace("<", "\\u003c"),
             }
-        )
-    return rules
+            for number in sorted(counts, key=lambda n: (-counts[n], int(n)))[:MOST_RULES]
+        ]
 
 
 def rule_texts(slug: str) -> dict[int, str]:

@@ -6,6 +6,7 @@ import re
 import unicodedata
 from collections import defaultdict
 from collections.abc import Iterator
+from functools import lru_cache
 from pathlib import Path
 
 from dsviz.classroom import _formats
@@ -50,6 +51,7 @@ class _OtherNameError(NoMatchError):
     """A submitter's number belongs to a student with another name, as a group's number can."""
 
 
+@lru_cache(maxsize=100_000)
 def squashed(text: str) -> str:
     """Return only the letters and digits of a text, without case or accents."""
     return "".join(c for c in unicodedata.normalize("NFKD", text.casefold()) if c.isalnum())
@@ -60,6 +62,7 @@ def _role(heading: str) -> str:
     return next((role for role, names in _HEADINGS.items() if re.fullmatch(names, plain)), "")
 
 
+@lru_cache(maxsize=100_000)
 def _id(text: str) -> str:
     """Normalize an id. Spreadsheets drop leading zeros and add ".0", and Brightspace adds "#"."""
     text = unicodedata.normalize("NFC", text.strip().casefold()).lstrip("#'")
@@ -119,11 +122,6 @@ class Roster:
         row = self.rows[place]
         name, ids = self._name(row), self._cells(row, "id")
         return f"{name} ({ids[0]})" if name and ids else name or ids[0]
-
-    def identity(self, place: int) -> str:
-        """Return what tells the student in a row from a namesake in another roster."""
-        row = self.rows[place]
-        return " ".join([self._name(row), *sorted(map(_id, self._ids(row)))])
 
     def find(self, submitter: Submitter, person: Person) -> int:
         """Return a person's row: by the platform's id, or else by another id, or else by name.

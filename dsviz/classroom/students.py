@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
-from dsviz.classroom.packed import beneath, content_at, files_below, is_zip, size_at
+from dsviz.classroom.packed import beneath, content_at, is_zip, size_at
 from dsviz.classroom.platforms import Submitter, owners
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.lab_versions import Version1Error
@@ -26,11 +26,6 @@ _NOTEBOOK = re.compile(r"\.ipynb(\.(json|txt))?", re.IGNORECASE)  # browsers add
 
 class NoNotebook(DsvizError):
     """What was handed in is there, but no notebook among it that could be graded."""
-
-
-def handed_in(root: Path) -> Iterator[tuple[str, Path]]:
-    """Yield what `submissions` does, with each submitter's label."""
-    yield from ((submitter.label, path) for submitter, path in submissions(root))
 
 
 def submissions(root: Path) -> Iterator[tuple[Submitter, Path]]:
@@ -110,7 +105,7 @@ def _is_notebook_inside(path: Path) -> bool:
 
 
 def notebook_at(path: Path) -> bytes:
-    """Return the content of a notebook that `handed_in` yielded.
+    """Return the content of a notebook that `submissions` yielded.
 
     Raises DsvizError; `NoNotebook` and `CannotUnpack` where there is nothing that could get a mark.
     """
@@ -149,16 +144,6 @@ def notebooks_in(path: Path) -> list[Path]:
     return _notebooks(beneath(path) or [path]) if is_class(path) else [path]
 
 
-def standing_for(path: Path) -> list[Path]:
-    """Return what a student handed in as ``STUDENT/LAB/LAB.ipynb``, by whatever name.
-
-    All notebooks of this lab in its folder; without one, what is there instead.
-    """
-    found = _notebooks(list(files_below(path.parent)) or [path.parent])
-    of_lab = [each for each in found if lab_at(each) == path.stem]
-    return of_lab or ([path] if path in found else found[:1])
-
-
 def lab_at(path: Path) -> str:
     """Return the lab that a notebook is of, by what it says or else by its name; "" if unknown."""
     try:
@@ -168,6 +153,12 @@ def lab_at(path: Path) -> str:
     except DsvizError:
         named = (plain_name(path).stem, *path.parts)
         return next((slug for slug in lab_names() if slug in named), "")
+
+
+def safe_name(label: str) -> str:
+    """Return a student's label as a part of a file's name."""
+    plain = "".join(c if c.isalnum() or c in "-_" else "_" for c in label)
+    return plain.encode()[:120].decode(errors="ignore")  # a file's name has at most 255 bytes
 
 
 def plain_name(path: Path) -> Path:

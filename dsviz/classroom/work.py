@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from typing import Any
 
 from dsviz.classroom.evidence import evidence
 from dsviz.classroom.feedback import page
@@ -17,31 +17,17 @@ from dsviz.grading._lab_data.custom import Custom
 from dsviz.grading._notebook.python_version import Written
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import Result, rounded
+from dsviz.grading.lab import Mark, Result
 from dsviz.grading.sandbox.isolation import require_full_sandbox
 from dsviz.grading.sandbox.nursery import InfrastructureError
 from dsviz.grading.submission import Submission
-
-
-class Late(NamedTuple):
-    """A late attempt. It costs a `share` of the lab's points; with None, the instructor decides."""
-
-    note: str
-    share: float | None
-
-    def applied_to(self, result: Result) -> Result:
-        """Return a result with the penalty, which its first note explains."""
-        penalty = min(result.points, rounded((self.share or 0) * result.max))
-        note = self.note + f", which costs {penalty} of its {result.points} points" * (penalty > 0)
-        return dataclasses.replace(result, notes=(note, *result.notes), _penalty=penalty)
+from dsviz.grading.variant import variant
 
 
 @dataclass(frozen=True)
 class Task:
-    """One notebook to grade: whose it is, its graded cells, and the seeds of this student."""
+    """One notebook to grade: its graded cells, and the seeds of the class."""
 
-    student: str
-    file: str
     lab: str
     cells: dict[str, str]
     notes: tuple[str, ...]
@@ -50,7 +36,6 @@ class Task:
     thorough: bool = False
     sandboxed: bool = False  # a worker that has joined a cluster late is checked only now
     custom: Custom = field(default_factory=Custom)
-    late: Late | None = None
 
     def submission(self) -> Submission:
         """Return what the judge gets."""
@@ -61,36 +46,53 @@ class Task:
         return Submission(lab, dict(self.cells), self.notes, written=self.written)
 
 
-def graded(task: Task) -> dict[str, Any]:
-    """Return a row of the table, and with it the page of feedback as ``html``, and what the class
-    report needs as ``evidence``.
+def task_of(submission: Submission, secret: str | None, thorough: bool, sandboxed: bool) -> Task:
+    """Return what a worker needs of a submission. It gets the seeds, and never the secret."""
+    lab = submission.lab
+    seeds = variant(lab, secret).hidden_seeds if secret else None
+    return Task(
+        lab.slug,
+        submission.cells,
+        submission.notes,
+        seeds,
+        submission.written,
+        thorough,
+        sandboxed,
+        lab._custom,
+    )
+
+
+def graded(task: Task, cores: int | None = 1) -> dict[str, Any]:
+    """Return a result's JSON form, and with it the page of feedback as ``html``, and what the
+    class report needs as ``evidence``.
 
     Never raises for anything that a submission does.
     """
     submission = task.submission()
-    about = {"student": task.student, "file": task.file, "lab": task.lab}
     try:
         if task.sandboxed:
             require_full_sandbox()
-        result = grade(submission, cores=1)
+        result = grade(submission, cores=cores)
     except InfrastructureError as error:
-        return about | not_graded(f"{error}; grade it again")
+        return not_graded(f"{error}; grade it again")
     except DsvizError as error:
-        return about | not_graded(str(error))
-    if task.late:
-        result = task.late.applied_to(result)
-        about |= {"late": "late", "penalty": None if task.late.share is None else result._penalty}
-    html = page(result, submission.lab.title, task.student, task.file)
-    return (
-        about
-        | marked(result)
-        | {"html": html, "evidence": evidence(submission, result, task.student)}
-    )
+        return not_graded(str(error))
+    return marked(result) | {
+        "incomplete": result._is_incomplete,
+        "html": page(result, submission.lab.title, "", ""),
+        "evidence": evidence(submission, result),
+    }
 
 
 def marked(result: Result) -> dict[str, Any]:
     """Return a result as the part of a row that says what it is worth."""
     return {"status": "marked", "reason": "", **result.to_dict()}
+
+
+def unreadable(lab: str, worth: float, problem: str, file: str) -> Result:
+    """Return the result of a file that is named like a lab, but is no notebook of it."""
+    said = problem.replace(file, "the file") + "."
+    return Result(lab, (Mark("the notebook can be read", 0, worth, said),))
 
 
 def not_graded(reason: str) -> dict[str, Any]:

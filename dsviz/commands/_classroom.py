@@ -12,7 +12,8 @@ _SYLLABI = ("12-weeks", "4-weeks", "one-day")
 
 
 def add_classroom(commands: Any) -> None:
-    """Add ``classroom``, ``new-lab`` and ``student-package`` to the subparsers."""
+    """Add ``decide``, ``classroom``, ``new-lab`` and ``student-package`` to the subparsers."""
+    _add_decide(commands)
     classroom = commands.add_parser(
         "classroom",
         help="set up an nbgrader course that uses the dsviz grader",
@@ -55,9 +56,44 @@ def add_classroom(commands: Any) -> None:
     package.set_defaults(run=_student_package)
 
 
+def _add_decide(commands: Any) -> None:
+    decide = commands.add_parser(
+        "decide",
+        help="set a grade, close a review, or correct who a student is",
+        description=(
+            "Record a decision in the term's record, and update the tables and the files to "
+            "import. Without an option, show the student's attempts, extensions and decisions."
+        ),
+    )
+    add = decide.add_argument
+    add("student", metavar="STUDENT", help="as in grades.csv, or an id, an address or a name")
+    add("lab", nargs="?", metavar="LAB", help="such as 04-quorum")
+    add("--note", default="", metavar="TEXT", help="your reason, which students do not see")
+    add("--out", type=Path, metavar="DIR", help="the record of the term (default: graded)")
+    add = decide.add_mutually_exclusive_group().add_argument
+    add("--points", type=float, metavar="N", help="set the grade; no attempt or penalty changes it")
+    add("--accept", nargs="?", const="", metavar="ID", help="let the attempt under review count")
+    add("--keep", action="store_true", help="close a review: the earlier grade stands")
+    add("--void", metavar="ID", help="never count this attempt or extension")
+    add("--withdraw", action="store_true", help="take back the decisions about this lab")
+    add("--same-as", metavar="OTHER", help="join two rows that are one student")
+    add("--not-same-as", metavar="OTHER", help="separate an id or a folder that is somebody else's")
+    add("--erase", action="store_true", help="delete the student's data, also from later merges")
+    decide.set_defaults(run=_decide)
+
+
+def _decide(args: argparse.Namespace) -> int:
+    from dsviz.commands._decide import decide
+
+    return decide(args)
+
+
 def _classroom(args: argparse.Namespace) -> int:
+    from dsviz.classroom._folder import is_course_folder
     from dsviz.classroom.course import make_course
 
+    if outer := next(filter(is_course_folder, args.folder.resolve().parents), None):
+        raise DsvizError(f"{args.folder} would be inside the course {outer}; choose another place")
     print(make_course(args.folder, syllabus=args.syllabus))
     return 0
 
@@ -66,11 +102,13 @@ def _new_lab(args: argparse.Namespace) -> int:
     from nbformat import v4, writes
 
     from dsviz.classroom._edits import KERNEL
+    from dsviz.classroom._finding import find_course
     from dsviz.classroom._folder import EXAMPLE, is_course_folder, why_no_name
     from dsviz.grading.lab import all_labs
 
-    path = Path("source", args.name, f"{args.name}.ipynb")
-    if not is_course_folder(Path()):
+    home = find_course()
+    path = home / "source" / args.name / f"{args.name}.ipynb"
+    if not is_course_folder(home):
         raise DsvizError("run this in your course folder, which `dsviz classroom DIR` creates")
     if (problem := why_no_name(args.name)) or args.name in all_labs() or path.parent.exists():
         raise DsvizError(problem or f"there is already a lab {args.name}; choose another name")
@@ -83,8 +121,10 @@ def _new_lab(args: argparse.Namespace) -> int:
 
 
 def _student_package(args: argparse.Namespace) -> int:
+    from dsviz.classroom._finding import find_course
     from dsviz.student_package import build_student_package
     from dsviz.student_package.edition import edition_in
 
-    print(build_student_package(args.folder, args.hints, args.solutions, edition_in(Path())))
+    edition = edition_in(find_course())
+    print(build_student_package(args.folder, args.hints, args.solutions, edition))
     return 0

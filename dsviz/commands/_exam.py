@@ -29,7 +29,7 @@ def add_exam(commands: Any) -> None:
     add("--out", type=Path, default=Path("exam"), metavar="DIR", help="a new or empty folder")
     add("--without", action="append", default=[], metavar="KINDS", help="as in 11/election,break")
     add = exam.add_mutually_exclusive_group(required=True).add_argument
-    add("--roster", type=Path, metavar="FILE", help="a gradebook export or a list of students")
+    add("--roster", type=Path, action="append", metavar="FILE", help="students; may be repeated")
     add("--forms", type=int, metavar="N", help="so many numbered forms, without names")
     add("--student", metavar="ID", help="only the form with this id, as for a dispute")
     add("--list", action="store_true", help="only list the lessons' kinds of question")
@@ -39,6 +39,7 @@ def add_exam(commands: Any) -> None:
 def _exam(args: argparse.Namespace) -> int:
     from dsviz.classroom import _exam as exams
     from dsviz.classroom._exam_kinds import listing, offered
+    from dsviz.classroom._finding import find_course
     from dsviz.classroom.course import secret_in
     from dsviz.classroom.roster import Roster
 
@@ -51,7 +52,7 @@ def _exam(args: argparse.Namespace) -> int:
             "each exam needs its own title, which chooses the questions: add --title Midterm, or "
             "for a dispute the title that is printed on the form"
         )
-    secret = args.secret or Path("course.secret")
+    secret = args.secret or find_course(or_secret=True) / "course.secret"
     if args.secret is None and not secret.exists():
         raise DsvizError(
             "this folder has no course.secret, which chooses the questions: run this in your "
@@ -60,8 +61,9 @@ def _exam(args: argparse.Namespace) -> int:
     exam = exams.Exam(args.title, lessons, args.minutes, secret_in(secret), args.without)
     note = ""
     if args.roster is not None:
-        roster = Roster(args.roster)
-        students, note = exams.students_in(roster), roster.note
+        rosters = [Roster(path) for path in dict.fromkeys(args.roster)]
+        students = exams.students_in(*rosters)
+        note = " ".join(roster.note for roster in rosters if roster.note)
     elif args.student is not None:
         students = [exams.Student(" ".join(args.student.split()))]
     elif 1 <= args.forms <= exams.MAX_FORMS:

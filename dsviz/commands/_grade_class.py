@@ -1,51 +1,62 @@
-"""``python -m dsviz grade`` for folders of submissions: grades a class into the term's record."""
+"""``python -m dsviz grade`` for a class: collect attempts, grade them, decide, and write."""
 
 from __future__ import annotations
 
-import json
-import os
 import sys
-from collections import Counter
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Sequence
+from concurrent.futures import Executor
+from contextlib import contextmanager
+from dataclasses import dataclass
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
-from dsviz._prose import counted
-from dsviz.classroom import outputs
-from dsviz.classroom._folder import Course, course_in, is_course_folder
-from dsviz.classroom._lateness import Lateness
-from dsviz.classroom._matching import people_of
+from dsviz.classroom._finding import find_course, is_among_submissions
+from dsviz.classroom._folder import Course, course_in
 from dsviz.classroom._question_sheets import write_sheets
-from dsviz.classroom._record import Graded, Record
+from dsviz.classroom._record.collecting import (
+    Collector,
+    Download,
+    assignments_of,
+    folder_name,
+    known_notebooks,
+    labs_of,
+)
+from dsviz.classroom._record.deadlines import Pair
+from dsviz.classroom._record.grading import Grader
+from dsviz.classroom._record.record import PREVIEW, Record, create_folder, is_record
+from dsviz.classroom._record.standings import Standing
+from dsviz.classroom._record.store import FOLDER
 from dsviz.classroom.course import SECRET, secret_in
-from dsviz.classroom.gradebook import Choices, Gradebook
+from dsviz.classroom.gradebook import Choices, Gradebook, Labs
 from dsviz.classroom.layout import Entry, collect
-from dsviz.classroom.many import Row, Settings, executor_of, grade_folder, is_set_by_hand, jobs_of
+from dsviz.classroom.many import Row, executor_of, jobs_of, run
+from dsviz.classroom.packed import beneath, is_zip
+from dsviz.classroom.progress import with_progress
 from dsviz.classroom.roster import Roster
 from dsviz.classroom.students import class_folder
+from dsviz.classroom.work import Task
+from dsviz.commands._class_summary import Summary
 from dsviz.errors import DsvizError
-from dsviz.grading._checking.scoring import CAPPED, SCALED
-from dsviz.grading.lab import lab_names
+from dsviz.grading.lab import lab_named
 from dsviz.grading.sandbox.cpu import usable_cores
-from dsviz.grading.sandbox.isolation import lacking
 from dsviz.grading.sandbox.nursery import _require_sandbox
 from dsviz.grading.variant import make_secret
 
-PREVIEW = "preview"
-_OUTDATED = "The points, dates or declaration of {} have changed, so grade {} again."
+OUT = "graded"
 
 
 @dataclass(frozen=True)
 class Options:
     """The options of the command, under the names that its parser gives them."""
 
-    out: Path
+    out: Path | None = None
     executor: str = "local"
     jobs: int | None = None
     secret: Path | None = None
     lab: str | None = None
     json: bool = False
     roster: Path | None = None
+    section: str = ""
     column: Sequence[str] = ()
     max_points: Sequence[str] = ()
     overwrite: bool = False
@@ -53,232 +64,210 @@ class Options:
     groups: Path | None = None
     questions: bool = False
     quick: bool = False
+    regrade: bool = False
     no_sandbox: bool = False
 
 
-def grade_class(folders: Sequence[Path], options: Options) -> int:
-    """Grade folders of submissions, and print the result.
+def grade_class(paths: Sequence[Path], options: Options) -> int:
+    """Add downloads and other copies of the record to the term, and print what follows.
 
-    Returns 0, or 1 if a submission has no grade, needs a review or is not in the roster. Raises
-    DsvizError, and has then changed nothing.
+    Returns 0, or 1 if something needs the instructor. Raises DsvizError, and has then changed no
+    grade.
     """
     _require_sandbox()
-    _check(options)
-    if not options.secret or is_course_folder(Path()):
-        _require_own_folder(folders)
-    with course_in(Path()) as course:
-        return _grade_class(folders, options, course)
-
-
-def _grade_class(folders: Sequence[Path], options: Options, course: Course | None) -> int:
-    secret_file = options.secret or Path(SECRET)
-    secret = secret_in(secret_file) if options.secret or secret_file.exists() else None
-    roster, groups = (Roster(path) if path else None for path in (options.roster, options.groups))
-    record = Record(options.out / PREVIEW if options.quick else options.out)
-    # Files are named from the folder that all roots share, so that no two have the same name.
-    roots = list(dict.fromkeys(Path(os.path.abspath(f)) if folders[1:] else f for f in folders))
-    base = Path(os.path.commonpath(roots))
-    found = collect(roots, options.out, options.by_folder)
-    entries = [one for root in roots for one in _of_lab(root, found[root], options.lab)]
-    entries = list({one.path: one for one in entries}.values())
-    people = people_of(roster, [one.submitter for one in entries], groups) if roster else {}
-    persons = [people.get(one.submitter, "") for one in entries]
-    entries = [record.labeled(*pair) for pair in zip(entries, persons, strict=True)]
-    lateness = None
-    if course and (term := course.term):
-        exported = [one for root in roots for one in found[root]]
-        others = [*(one.submitter for one in exported), *record.others(roster)]
+    copies = [path for path in dict.fromkeys(paths) if is_record(path)]
+    roots = [path for path in dict.fromkeys(paths) if path not in copies]
+    folders = [class_folder(root) for root in roots]
+    home = find_course(folders, or_secret=not options.secret)
+    out = options.out or home / OUT
+    _check(options, out, roots, copies, folders)
+    with course_in(home) as course, _record_for(out, course, home, options.quick) as record:
         try:
-            lateness = Lateness(term, entries, others, record.times(), exported, (roster, groups))
-        except DsvizError:
-            if roster and not options.quick:  # or two sections would each stop at the other's names
-                record.open()
-                record.save({})
-            raise
-        entries = [_by_the_term(one) if one.lab in term.due else one for one in entries]
-    # A declaration may have changed since it was handed out.
-    if course:
-        for lab in sorted({one.lab for one in entries} - {""}):
-            course.try_out(lab, thorough=False)
-    choices = Choices(options.column, options.max_points, groups, options.overwrite)
-    gradebook = roster and Gradebook(
-        roster, outputs.submitters_of(entries), choices, record.imports
-    )
+            return _grade_class(record, roots, copies, options, out)
+        except KeyboardInterrupt:
+            kept = "a preview is not saved" if options.quick else "what is graded is saved"
+            print(f"stopped: {kept}; run the same command to resume", file=sys.stderr)
+            return 130
 
-    rows: list[Row] = []
-    late, lines = (lateness.late, lateness.remarks) if lateness else ({}, [])
+
+def _grade_class(
+    record: Record, roots: Sequence[Path], copies: Sequence[Path], options: Options, out: Path
+) -> int:
+    secret_file = options.secret or record.home / SECRET
+    if options.secret or secret_file.exists():
+        secret_in(secret_file)  # a mistake stops the command before it has changed anything
+    collector, gradebook = _read(record, roots, options, out)
+    summary = Summary(record, collector, gradebook, out / PREVIEW if options.quick else None)
     jobs = options.jobs or usable_cores()
-    try:
-        with executor_of(options.executor, jobs, sandboxed=not options.no_sandbox) as executor:
-            if options.quick:
-                Record(options.out).open()
-            record.open()
-            if secret is None:
-                _create_secret(secret_file)
-                lines.append(f"Created {secret_file.absolute()}. Back it up, and keep it private.")
-                secret = secret_in(secret_file)
-            lines.append(f"The hidden seeds come from {secret_file.absolute()}.")
-            reviewed = {r.row["key"]: r.row for r in record.results if is_set_by_hand(r.row)}
-            settings = Settings(secret, not options.quick, not options.no_sandbox, reviewed, late)
-            work = [(entry.submitter.label, entry.path) for entry in entries]
-            rows = grade_folder(
-                work, base, record.folder, executor, settings, jobs_of(executor, jobs)
-            )
-            if options.questions:
-                lines += write_sheets(rows, base, record.folder, executor, settings)
-    except KeyboardInterrupt:
-        print("stopped: what is graded is saved; run the same command to resume", file=sys.stderr)
-        return 130
-
-    rows, complete = outputs.annotated(entries, rows), True
-    results = []
-    for row, one, who in zip(rows, entries, persons, strict=True):
-        root, time = os.path.abspath(one.root), lateness and lateness.times.get(one.path)
-        stamp = _stamp(course, row, not lateness or lateness.is_punctual(one))
-        results.append(Graded(row, one.submitter, root, one.content, who, stamp, str(time or "")))
-    earlier = record.other_attempts(results)
-    for old in earlier:  # the supplied times are now about the new attempts
-        old.course = old.course.partition(" ")[0]
-    outdated = [one.row for one in _outdated(course, earlier)]
-    attempts = [*rows, *(one.row for one in earlier if one.row not in outdated)]
-    outputs.review_late_work(attempts, {(row["student"], row["lab"]) for row in outdated})
-    about_imports = [_preview_note(record.folder)] if options.quick else []
-    if not options.quick:
-        about_imports = outputs.without_roster(entries)
-        if gradebook:
-            about_imports, complete = outputs.fill_gradebook(gradebook, entries, attempts, record)
-            about_imports += outputs.moodle_feedback(entries, attempts, record, (roster, groups))
-        about_imports += outputs.canvas_feedback(entries, attempts, record)
-    record.add([*earlier, *results])
-    files = outputs.tables_of(record.results, record.folder)
-    files |= {} if options.quick else outputs.gradescope_results(results)
-    lines += record.save(files) + outputs.remarks(entries, rows, record.results)
-    stale = record.to_repeat(_outdated(course, record.results))
-    lines += (_OUTDATED.format(*one) for one in stale)
-
-    if options.json:
-        print(json.dumps([outputs.public(row) for row in rows], indent=1))
-    else:
-        print(summary(attempts, record.folder))
-    print("\n".join(lines + about_imports), file=sys.stderr if options.json else sys.stdout)
-    return int(not complete or bool(stale or _ungraded(rows) or _open_reviews(attempts)))
+    with executor_of(options.executor, jobs, not options.no_sandbox) as executor, record.opened():
+        if options.quick:
+            create_folder(out)
+        secret = _secret(secret_file, summary.notes)
+        grader = Grader(secret, not options.quick, not options.no_sandbox, options.regrade)
+        _collect(record, collector, copies, grader, summary.notes)
+        _grade(record, collector, options, grader, executor, jobs)
+        record.decide()
+        overwritten: set[Pair] = set()
+        if gradebook and options.overwrite:
+            own = _standings_of(record, collector)
+            overwritten = record.overwrite(one for one in own if one.lab in gradebook.labs.main)
+        written = record.write(overwritten, summary.preview)
+        if options.questions:
+            standings = _standings_of(record, collector) if roots else _of_lab(record, options.lab)
+            folder = summary.preview or out
+            summary.notes += write_sheets(standings, record.store, folder, executor, grader)
+        return summary.show(written, options.json)
 
 
-def _stamp(course: Course | None, row: Row, is_punctual: bool) -> str:
-    return course.stamp(row["lab"], is_punctual) if course and row["lab"] else ""
+def _read(
+    record: Record, roots: Sequence[Path], options: Options, out: Path
+) -> tuple[Collector, Gradebook | None]:
+    """Read the downloads and the roster. Raises DsvizError for a doubt about the whole class."""
+    roster, groups = (Roster(path) if path else None for path in (options.roster, options.groups))
+    term = record.course.term if record.course else None
+    if options.lab:
+        lab_named(options.lab)  # which says if there is none
+    found = collect(roots, out, options.by_folder, known_notebooks(record.store))
+    assignments = assignments_of([one for entries in found.values() for one in entries], term)
+    everyone = {entry.submitter.label for entries in found.values() for entry in entries}
+    found = {root: _entries_of_lab(root, entries, options.lab) for root, entries in found.items()}
+    entries = [one for own in found.values() for one in own]
+    gradebook = None
+    if roster:
+        labs = labs_of(entries, assignments, _other_labs(record))
+        labs = Labs([options.lab], (), labs.others) if options.lab else labs
+        choices = Choices(options.column, options.max_points, groups, options.section)
+        submitters = list(dict.fromkeys(entry.submitter for entry in entries))
+        gradebook = Gradebook(roster, submitters, labs, choices, record.facts)
+    collector = Collector(record.store, term, gradebook, options.section)
+    for label in sorted(everyone - {entry.submitter.label for entry in entries}):
+        record.problems.append(
+            f"Not graded: {label} has handed in only other labs than {options.lab}."
+        )
+    for root, own in found.items():
+        folder = class_folder(root)
+        collector.add(Download(folder, folder_name(folder, record.home), own), assignments)
+    return collector, gradebook
 
 
-def _outdated(course: Course | None, results: Sequence[Graded]) -> list[Graded]:
-    """Return the saved grades from before a change to the course. Those of a removed lab stay."""
-    names = lab_names()
-    own = (one for one in results if one.row["lab"] in names and not is_set_by_hand(one.row))
-
-    def is_current(result: Graded) -> bool:
-        punctual, other = _stamp(course, result.row, True), _stamp(course, result.row, False)
-        return result.course in (punctual, other, other.partition(" ")[0])
-
-    return [one for one in own if not is_current(one)]
+def _other_labs(record: Record) -> list[str]:
+    """Return the labs whose grades a roster may have. An own lab that is not due may be a draft."""
+    course = record.course
+    labs = {one.lab for one in record.facts.attempts.values()}
+    if course and course.term:
+        labs.update(lab for lab in course.term.due if lab not in course.own)
+    return [lab for lab in sorted(labs) if record.lab(lab)]
 
 
-def _by_the_term(entry: Entry) -> Entry:
-    """With an extension, an attempt may be in time although Canvas marks it as late."""
-    return entry._replace(submitter=replace(entry.submitter, late=False))
+def _collect(
+    record: Record, collector: Collector, copies: Sequence[Path], grader: Grader, notes: list[str]
+) -> None:
+    """Store the attempts of the downloads, and the facts of other copies and of nbgrader."""
+    notes += [record.merge(copy, grader) for copy in copies]
+    collector.store()
+    read_nbgrader(record)
+    if erased := record.purge():
+        notes.append(f"Left out the attempts of erased students: {erased}.")
 
 
-def _check(options: Options) -> None:
+def read_nbgrader(record: Record) -> None:
+    """Add what was entered into nbgrader's gradebook, if this is the record that nbgrader uses."""
+    is_shared = record.course and record.folder.resolve() == (record.home / OUT).resolve()
+    if is_shared and (record.home / "gradebook.db").is_file():
+        from dsviz.classroom._nbgrader_gradebook import Places  # nbgrader is slow to import
+        from dsviz.classroom._nbgrader_record import sync_gradebook
+
+        sync_gradebook(record, Places.in_course(record.home.resolve()))
+
+
+def _grade(
+    record: Record,
+    collector: Collector,
+    options: Options,
+    grader: Grader,
+    executor: Executor,
+    jobs: int,
+) -> None:
+    """Grade whatever lacks a current result, in any section."""
+
+    def with_estimate(tasks: Sequence[Task]) -> Iterator[tuple[int, Row]]:
+        return with_progress(run(tasks, executor), tasks, jobs_of(executor, jobs))
+
+    labs = {attempt.lab for _, attempt in collector.attempts}
+    record.grade(_of_lab(record, options.lab), grader, with_estimate, labs)
+
+
+def _of_lab(record: Record, lab: str | None) -> list[Standing]:
+    return [one for one in record.standings().by_pair.values() if lab in (None, one.lab)]
+
+
+def _standings_of(record: Record, collector: Collector) -> list[Standing]:
+    standings = record.standings()
+    pairs = {
+        (student, attempt.lab)
+        for _, attempt in collector.attempts
+        for student in standings.students.members(attempt)
+    }
+    return [one for pair, one in standings.by_pair.items() if pair in pairs]
+
+
+@contextmanager
+def _record_for(out: Path, course: Course | None, home: Path, is_preview: bool) -> Iterator[Record]:
+    if not is_preview:
+        yield Record(out, course, home)
+        return
+    with TemporaryDirectory() as folder:  # a preview stores no fact
+        yield Record(Path(folder), course, home)
+
+
+def _check(
+    options: Options,
+    out: Path,
+    roots: Sequence[Path],
+    copies: Sequence[Path],
+    folders: Sequence[Path],
+) -> None:
     if options.jobs is not None and options.jobs < 1:
         raise DsvizError(f"--jobs {options.jobs} must be 1 or more")
     for given in (options.roster, options.groups):
-        if given is not None and given.resolve().parent == options.out.resolve():
+        if given is not None and given.resolve().parent == out.resolve():
             raise DsvizError(
                 f"{given} is in the folder of the results; pass an export of your gradebook, from "
                 "another folder"
             )
+    if options.quick and (copies or options.regrade or not roots):
+        raise DsvizError(
+            "--quick only previews downloads: pass one, and nothing to merge or regrade"
+        )
+    if not (roots or copies or options.roster or is_record(out)):
+        raise DsvizError(f"nothing has been graded into {out} yet; pass a notebook or a download")
+    for copy in copies:
+        if is_among_submissions(copy.resolve(), folders):
+            raise DsvizError(f"{copy} is among the submissions, so a student could have made it")
+    for root in filter(_is_a_zipped_record, roots):
+        raise DsvizError(f"{root} is a copy of {OUT}/; to merge it, unpack it first")
 
 
-def _require_own_folder(folders: Sequence[Path]) -> None:
-    """A student could have put a secret or a course into the current folder."""
-    for folder in folders:
-        if Path.cwd().resolve().is_relative_to(class_folder(folder).resolve()):
-            other_way = "" if is_course_folder(Path()) else ", or name one with --secret"
-            raise DsvizError(
-                f"the current folder is among the submissions, so its {SECRET} could be a "
-                f"student's; run the command from your course folder{other_way}"
-            )
+def _is_a_zipped_record(root: Path) -> bool:
+    files = beneath(root) if is_zip(root) else []
+    has_facts = any(file.parts[-3:-1] == (FOLDER, "attempts") for file in files)
+    return has_facts and all("-feedback-" in str(one) for one in files if one.suffix == ".ipynb")
 
 
-def _create_secret(path: Path) -> None:
-    """The current folder may be a repository, where `git add .` would stage the secret."""
-    with path.with_name(".gitignore").open("a", encoding="utf-8") as ignored:
-        ignored.write(f"\n{path.name}\n")
-    make_secret(path)
+def _secret(path: Path, notes: list[str]) -> str:
+    if not path.exists():
+        # The current folder may be a repository, where `git add .` would stage the secret.
+        with path.with_name(".gitignore").open("a", encoding="utf-8") as ignored:
+            ignored.write(f"\n{path.name}\n")
+        make_secret(path)
+        notes.append(f"Created {path.resolve()}. Back it up, and keep it private.")
+    notes.append(f"The hidden seeds come from {path.resolve()}.")
+    return secret_in(path)
 
 
-def _preview_note(folder: Path) -> str:
-    return (
-        f"This is only a preview, in {folder}: its search is short, and there is no file to "
-        "import. Leave out --quick for the grades that count."
-    )
-
-
-def _of_lab(root: Path, given: list[Entry], lab: str | None) -> list[Entry]:
-    """Return the notebooks of a lab in a class, or all of them. Raises DsvizError for none.
-
-    A student who handed in only other labs is included, with the folder that holds them.
-    """
+def _entries_of_lab(root: Path, given: list[Entry], lab: str | None) -> list[Entry]:
+    """Return the notebooks of a lab in a class, or all of them. Raises DsvizError for none."""
     found = given if lab is None else [entry for entry in given if entry.lab in (lab, "")]
-    there = {entry.submitter.label for entry in found}
-    others = {
-        entry.submitter.label: Entry(entry.submitter, folder, "", root)
-        for entry in given
-        if entry.submitter.label not in there
-        for folder in entry.path.parents
-        if folder.name == entry.submitter.label
-    }
     if not found:
         raise DsvizError(f"there are no notebooks{' of ' + lab if lab else ''} in {root}")
-    return found + list(others.values())
-
-
-def _ungraded(rows: Sequence[Row]) -> list[str]:
-    return list(dict.fromkeys(row["student"] for row in rows if row["status"] == "not graded"))
-
-
-def _open_reviews(rows: Sequence[Row]) -> list[str]:
-    grades = outputs.best_grades(rows)
-    return [f"{student} ({lab})" for (student, lab), one in grades.items() if one.needs_review]
-
-
-def summary(rows: Sequence[Row], out: Path) -> str:
-    """Return a table of students and points, then what deserves a look."""
-    width = max((len(row["student"]) for row in rows), default=7)
-    lines = []
-    for row in rows:
-        got = "-" if row["points"] is None else f"{row['points']}/{row['max']}"
-        notes = (note for note in row["notes"] if not note.startswith((CAPPED, SCALED)))
-        said = row["reason"] or "; ".join(notes) or _first_failed(row)
-        said = said if len(said) <= 90 or row["reason"] else said[:87] + "..."
-        lines.append(f"{row['student']:<{width}}  {row['lab']:<24}  {got:>6}  {said}")
-    counts = Counter(row["status"] for row in rows)
-    told = ", ".join(f"{count} {status}" for status, count in counts.items())
-    lines += ["", f"{counted(len(rows), 'notebook')}: {told}."]
-    if ungraded := _ungraded(rows):
-        lines.append(f"Not graded yet: {', '.join(ungraded)}.")
-    if reviews := _open_reviews(rows):
-        lines.append(
-            f"Review these grades by hand: {', '.join(reviews)}. They are in no file to import: "
-            "read each reason above, and enter the points that you decide on in your gradebook."
-        )
-    lines += [
-        f"Grades: {out / 'grades.csv'}; details: {out / 'marks.csv'}; "
-        f"feedback pages: {out / 'feedback'}",
-        f"Class report: {out / 'report.html'}; for the lecture: {out / 'lecture.html'}",
-    ]
-    for level in sorted({row["isolation"] for row in rows} - {"", "bubblewrap"}):
-        lines.append(f"The sandbox was incomplete ({level}): {lacking(level)}.")
-    return "\n".join(lines)
-
-
-def _first_failed(row: Row) -> str:
-    failed = [check for check in row["checks"] if not check["ok"]]
-    return str(failed[0]["sentence"]) if failed else "every check passed"
+    return found

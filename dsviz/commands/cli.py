@@ -32,6 +32,7 @@ examples:
   python -m dsviz judge history.jsonl other.log             check histories for linearizability
   python -m dsviz grade labs/04-quorum/04-quorum.ipynb      grade a lab
   python -m dsviz grade class.zip --roster roster.csv       grade a class into its gradebook
+  python -m dsviz decide ada 04-quorum --points 8           set a grade, or close a review
   python -m dsviz new-lab durable-store                     begin a lab of your own
   python -m dsviz exam 1-11 --title Midterm --forms 30      generate an exam
   python -m dsviz slides 04-quorum                          generate slides for a lesson
@@ -101,6 +102,15 @@ def _split(words: list[str]) -> tuple[list[str], list[str]]:
         own = word in OWN or (not theirs and not word.startswith("-"))
         (ours if own else theirs).append(word)
     return ours, theirs
+
+
+class _Once(argparse.Action):
+    """Refuses a second value, which would silently replace the first."""
+
+    def __call__(self, parser, namespace, value, option=None):
+        if getattr(namespace, self.dest) is not None:
+            parser.error(f"{option} takes one file: run the command once for each section")
+        setattr(namespace, self.dest, value)
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -230,16 +240,17 @@ def _parser() -> argparse.ArgumentParser:
         description=(
             "Grade one lab notebook and print its score, or grade every notebook in the given "
             "folders or platform exports, and write the grades, a class report and a feedback page "
-            "for each. An interrupted run resumes where it stopped. Exits with 0 if every notebook "
-            "could be graded and matched to the roster and needs no review, whatever the scores."
+            "for each. Each student's best attempt of the whole term counts. Without a PATH, it "
+            "applies the changes to course.toml and to the labs. An interrupted run resumes where "
+            "it stopped. Exits with 0 if nothing needs your attention, whatever the scores."
         ),
     )
     grade.add_argument(
         "paths",
-        nargs="+",
+        nargs="*",
         type=Path,
         metavar="PATH",
-        help="an .ipynb file, or folders and zip files",
+        help="an .ipynb file; or folders and zip files with submissions, and a TA's graded folder",
     )
     grade.add_argument("--json", action="store_true", help="print the result as JSON")
     grade.add_argument(
@@ -252,8 +263,7 @@ def _parser() -> argparse.ArgumentParser:
         "--out",
         type=Path,
         metavar="DIR",
-        default=Path("graded"),
-        help="output directory when grading folders (default: graded)",
+        help="the record of the term (default: graded, in the course folder)",
     )
     grade.add_argument("--lab", metavar="NN-SLUG", help="when grading folders, grade only this lab")
     grade.add_argument(
@@ -266,8 +276,16 @@ def _parser() -> argparse.ArgumentParser:
         "--student", default="", metavar="ID", help="the student's ID (single notebook only)"
     )
     grade.add_argument(
-        "--roster", type=Path, metavar="FILE",
+        "--roster", type=Path, metavar="FILE", action=_Once,
         help="a gradebook export or a list of students; DIR gets a file with their new grades",
+    )  # fmt: skip
+    grade.add_argument(
+        "--section", default="", metavar="NAME",
+        help="the section of these students, if the roster has no column that says so",
+    )  # fmt: skip
+    grade.add_argument(
+        "--regrade", action="store_true",
+        help="repeat the grades that another version or secret gave, and list those that change",
     )  # fmt: skip
     grade.add_argument(
         "--column", action="append", default=[], metavar="[LAB=]HEADING",
@@ -281,7 +299,7 @@ def _parser() -> argparse.ArgumentParser:
         "--overwrite", action="store_true", help="also replace grades that were set by hand"
     )
     grade.add_argument(
-        "--groups", type=Path, metavar="FILE",
+        "--groups", type=Path, metavar="FILE", action=_Once,
         help="a list of students with a Group column, such as Canvas's export of a group set; "
             "every member gets the group's grade",
     )  # fmt: skip
@@ -474,9 +492,9 @@ def _grade(args: argparse.Namespace) -> int:
     if args.groups is not None and args.roster is None:
         raise DsvizError("--groups fills in the roster for each member: add --roster FILE")
     classes = [path for path in args.paths if is_class(path) and args.gradescope is None]
-    if args.gradescope is not None and len(args.paths) > 1:
+    if args.gradescope is not None and len(args.paths) != 1:
         raise DsvizError("--gradescope grades one student: pass one notebook or folder")
-    if classes or len(args.paths) > 1:
+    if classes or len(args.paths) != 1:
         files = [str(path) for path in args.paths if path not in classes]
         if files:
             raise DsvizError(f"pass either one notebook or folders; {files[0]} is not a folder")
@@ -490,15 +508,19 @@ def _grade(args: argparse.Namespace) -> int:
         raise DsvizError("--questions needs a folder or zip with the submissions of a class")
     if args.roster is not None:
         raise DsvizError("--roster needs a folder or zip with the submissions of a class")
+    if args.regrade or args.section:
+        raise DsvizError("--regrade and --section are for a class, not for one notebook")
+    from dsviz.classroom._finding import find_course
     from dsviz.classroom._folder import course_in
 
-    with course_in(Path(), or_package=True) as course:
+    home = find_course()
+    with course_in(home, or_package=True) as course:
         if course and course.term and course.term.percent_per_day:
             print("One notebook has no date, so it gets no late penalty.", file=sys.stderr)
-        return _grade_one(args)
+        return _grade_one(args, home)
 
 
-def _grade_one(args: argparse.Namespace) -> int:
+def _grade_one(args: argparse.Namespace, home: Path) -> int:
     if args.gradescope is not None:
         from dsviz.commands.grade import grade_for_gradescope
 
@@ -512,7 +534,7 @@ def _grade_one(args: argparse.Namespace) -> int:
     from dsviz.commands.grade import grade_file
 
     # In a course folder, one notebook gets the grade that it would get with its class.
-    secret = args.secret or (Path(SECRET) if Path(SECRET).is_file() else None)
+    secret = args.secret or (home / SECRET if (home / SECRET).is_file() else None)
     if args.quick and secret:
         print("This is only a preview: its search is short.", file=sys.stderr)
     return grade_file(

@@ -11,24 +11,24 @@ from contextlib import suppress
 from pathlib import Path
 
 from dsviz._files import check_output, write_output
+from dsviz.classroom._copies import REVIEW_NOTE
 from dsviz.classroom.course import secret_in
 from dsviz.classroom.feedback import page
 from dsviz.classroom.gradescope import results_json
-from dsviz.classroom.layout import entry_of, without_our_own
-from dsviz.classroom.many import Settings, task_of
-from dsviz.classroom.outputs import annotated
+from dsviz.classroom.layout import Entry, entry_of, file_of, without_our_own
 from dsviz.classroom.platforms import submitter_named
-from dsviz.classroom.students import notebooks_in, submission_at
-from dsviz.classroom.work import Task, graded, not_graded
+from dsviz.classroom.students import is_class, notebooks_in, submission_at
+from dsviz.classroom.work import graded, marked, not_graded, task_of, unreadable
 from dsviz.commands._working_copy import located
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_data.custom import NEEDS_ITS_COURSE
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
-from dsviz.grading.lab import Result, table
+from dsviz.grading.lab import Result, lab_named, table
 from dsviz.grading.sandbox._threads import practice_nursery
 from dsviz.grading.sandbox.isolation import lacking, require_full_sandbox
 from dsviz.grading.sandbox.nursery import _require_sandbox
+from dsviz.grading.submission import submitted
 from dsviz.grading.variant import variant
 
 _MOST_NEIGHBORS = 20  # notebooks that are read to find other copies of a lab
@@ -74,7 +74,7 @@ def grade_file(
         made = page(result, submission.lab.title, student or "feedback", Path(path).name)
         write_output(html, made)
     if secret is not None:
-        print(f"The hidden seeds come from {secret.absolute()}.", file=sys.stderr)
+        print(f"The hidden seeds come from {secret.resolve()}.", file=sys.stderr)
     if as_json:
         print(json.dumps(result.to_dict() | {"file": str(path)}, indent=2))
     else:
@@ -127,15 +127,10 @@ def grade_for_gradescope(
     if sandboxed:
         require_full_sandbox("leave out --secret")
     check_output(results)
-    settings = Settings(None if secret is None else secret_in(secret), thorough)
-    rows, submitter = [], submitter_named(student)
-    entries = [entry_of(submitter, file, path) for file in notebooks_in(path)]
-    for entry in without_our_own(entries):
-        if lab and entry.lab not in (lab, ""):
-            rows.append(not_graded(f"this notebook is for {entry.lab}, not for {lab}"))
-            continue
-        task, _ = task_of(student, entry.path, path.parent, settings)
-        rows += annotated([entry], [graded(task) if isinstance(task, Task) else task])
+    key, submitter = secret and secret_in(secret), submitter_named(student)
+    root = path if is_class(path) else path.parent
+    entries = without_our_own([entry_of(submitter, file, root) for file in notebooks_in(path)])
+    rows = [_row_of(entry, lab, key, thorough) for entry in entries]
     best = max(rows, key=lambda row: -1 if row["points"] is None else row["points"])
     unsafe = best["isolation"] not in ("", "bubblewrap")
     warning = "This result is for practice only: the grader's sandbox is incomplete here." * unsafe
@@ -144,3 +139,19 @@ def grade_for_gradescope(
         raise DsvizError(best["reason"])
     print(f"{best['lab']}: {best['points']} of {best['max']} points, written to {results}")
     return int(bool(best.get("needs_review")))
+
+
+def _row_of(entry: Entry, lab: str | None, secret: str | None, thorough: bool) -> dict:
+    if lab and entry.lab not in (lab, ""):
+        return not_graded(f"this notebook is for {entry.lab}, not for {lab}")
+    if entry.is_zero:
+        return marked(
+            unreadable(entry.lab, lab_named(entry.lab).worth, entry.problem, file_of(entry))
+        )
+    if entry.problem:
+        return not_graded(entry.problem)
+    submission = submitted(entry.notebook, lab_named(entry.lab))
+    row = graded(task_of(submission, secret, thorough, sandboxed=False))
+    if entry.is_reference and row["status"] == "marked":
+        row |= {"needs_review": True, "notes": [REVIEW_NOTE, *row["notes"]]}
+    return row

@@ -12,10 +12,12 @@ import os
 import shutil
 import tempfile
 import time
-from collections.abc import Awaitable, Callable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
+
+from filelock import FileLock
 
 from dsviz.engines import _servers
 from dsviz.engines._requirements import pip_install
@@ -69,7 +71,7 @@ def _ensure(server: Server, upgrade: bool) -> str:
             raise _no_build(server)
         folder = _servers.homes()[0].absolute() / "engines" / server.name
         try:
-            with _locked(folder):
+            with FileLock(folder / "lock"):  # or a second installer would remove these files
                 _install_newest(server, folder)
         except OSError as error:
             raise DsvizError(
@@ -78,17 +80,6 @@ def _ensure(server: Server, upgrade: bool) -> str:
             ) from None
         found = _servers.find(server.name)
     return f"{server.title} {found.version}, {found.origin}: {found.path}"
-
-
-@contextmanager
-def _locked(folder: Path) -> Iterator[None]:
-    """Keep a second installer from removing the files of the first."""
-    import fcntl
-
-    folder.mkdir(parents=True, exist_ok=True)
-    with (folder / "lock").open("a") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        yield
 
 
 def _install_newest(server: Server, folder: Path) -> None:

@@ -9,6 +9,7 @@ from pathlib import Path
 # Before dsviz imports them: no notebook is here that could show the real ones.
 sys.path.insert(0, str(Path(__file__).with_name("stand_ins")))
 
+from dsviz.classroom._finding import find_course
 from dsviz.classroom._term import FILE
 from dsviz.errors import DsvizError
 from dsviz.student_package.edition import edition_in
@@ -39,12 +40,13 @@ def main() -> int:
     chosen.for_class |= chosen.course is not None
     if not chosen.for_class and (chosen.hints is not None or chosen.solutions):
         parser.error("--hints and --solutions need --class; without it, the site has all the help")
-    term = (chosen.course or Path(FILE)).expanduser()
-    if chosen.course and not term.is_file():
+    term = chosen.course and chosen.course.expanduser()
+    if term and not term.is_file():
         parser.error(f"--course: there is no file {term}")
     try:
         hints, kept = 2 if chosen.hints is None else chosen.hints, None
         if chosen.for_class:
+            term = term or find_course() / FILE
             kept = _ClassSite(hints, chosen.solutions, edition_in(term.parent, term.name))
         print(build(chosen.folder, chosen.names, kept))
     except DsvizError as error:

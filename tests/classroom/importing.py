@@ -1,11 +1,18 @@
-"""Fills in a roster, and imports the result as a platform would."""
+"""Fills in a roster, and imports the result as a platform would. Nothing is graded."""
 
 import csv
 import io
 from typing import NamedTuple
 
-from dsviz.classroom._imports import Imports
-from dsviz.classroom.gradebook import Choices, Grade, Gradebook
+from dsviz.classroom._record.attention import reviews
+from dsviz.classroom._record.collecting import Collector, Download, assignments_of, labs_of
+from dsviz.classroom._record.facts import Result
+from dsviz.classroom._record.import_notes import ImportNotes
+from dsviz.classroom._record.policy import definition_of
+from dsviz.classroom._record.record import Record
+from dsviz.classroom.gradebook import Choices, Gradebook
+from dsviz.classroom.layout import Entry
+from dsviz.grading.lab import lab_named
 
 
 class Imported(NamedTuple):
@@ -16,21 +23,56 @@ class Imported(NamedTuple):
     complete: bool
 
 
-def fill(roster, points, folder, columns=(), imports=None, **choices):
+def recorded(roster, points, folder, choices):
+    """Return a new record in which each submitter has a result with these points in each lab."""
+    out = folder / f"graded-{len(list(folder.glob('graded-*')))}"
+    record, entries, worth = Record(out, None, folder), [], []
+    for who, own in points.items():
+        for lab, got in own.items() if isinstance(own, dict) else own:
+            entry = Entry(who, folder / f"{len(entries)}", lab, folder, f"{len(entries)}")
+            entries.append(entry._replace(notebook={"cells": [len(entries)]}))
+            worth.append(got)
+            if got is None:
+                entries[-1] = entry._replace(problem="it is a PDF")
+    assignments = assignments_of(entries, None)
+    labs = labs_of(entries, assignments, ())
+    book = roster and Gradebook(roster, list(points), labs, choices, record.facts)
+    collector = Collector(record.store, None, book)
+    collector.add(Download(folder, "in", entries), assignments)
+    with record.opened():
+        collector.store()
+        for (_, attempt), got in zip(collector.attempts, worth, strict=True):
+            basis = definition_of(lab_named(attempt.lab)).basis
+            if got is not None:
+                record.add(Result(attempt.work, attempt.lab, basis, points=got, max=10))
+        record.decide()
+    return record, collector, book
+
+
+def fill(roster, points, folder, columns=(), overwrite=False, **choices):
     """Write the files for each submitter's points in each lab into `folder`, and import them."""
-    imports = imports or Imports()
-    grades = {who: {lab: Grade(got) for lab, got in own.items()} for who, own in points.items()}
-    filled = Gradebook(roster, grades, Choices(columns, **choices), imports).fill(grades)
-    for name, content in imports.files.items():
-        (folder / name).write_bytes(content)
+    record, collector, book = recorded(roster, points, folder, Choices(columns, **choices))
+    standings = record.standings()
+    overwritten = record.overwrite(standings.by_pair.values()) if overwrite else ()
+    comparisons = record.export(overwritten)
+    notes = ImportNotes(comparisons, record.standings(), book)
+    problems = [*reviews(record.standings(), folder)]
+    problems += notes.problems(collector.attempts, record.facts)
+    said = "\n".join([*notes.lines(folder), *problems])
     rows = [roster.head, *map(list, roster.rows)]
-    for name in filled.files:
-        text = io.StringIO(imports.files[name].decode("utf-8-sig"), newline="")
-        head, *lines = csv.reader(text, delimiter=imports.tables[name].dialect["separator"])
-        import_into(
-            rows, head, lines, {column for _, column in imports.tables[name].cells.values()}
-        )
-    return Imported(rows, "\n".join(filled.lines), filled.complete)
+    sheets = {one.file: one.sheet for one in comparisons if one.file}
+    for name, content in record.import_files(comparisons).items():
+        (folder / name).write_bytes(content)
+        text = io.StringIO(content.decode("utf-8-sig"), newline="")
+        head, *lines = csv.reader(text, delimiter=sheets[name].separator)
+        import_into(rows, head, lines, {sheets[name].column})
+    return Imported(rows, said, not problems)
+
+
+def import_file(folder, lab="*"):
+    """Return the path of the one file to import."""
+    [path] = (one for one in folder.glob(f"*-*-{lab}.csv") if "outdated" not in one.name)
+    return path
 
 
 def import_into(rows, head, lines, graded):

@@ -5,26 +5,26 @@ import dataclasses
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
 import threading
 import time
-from concurrent.futures import Future
 
 import nbformat
 import pytest
+from class_grading import PUBLIC, AtOnce, grade_folder
 from classroom.test_students import put
 from labtools import ROOT, answers, notebook, written
 
 from dsviz._cells.syntax import tree
-from dsviz.classroom._record import Graded
 from dsviz.classroom.course import make_course
 from dsviz.classroom.feedback import page
 from dsviz.classroom.handed_in import rebuilt
-from dsviz.classroom.many import Settings, grade_folder, notebooks
-from dsviz.classroom.outputs import _overview, tables_of
+from dsviz.classroom.layout import entry_of
 from dsviz.classroom.platforms import submitter_named
+from dsviz.classroom.students import submissions
 from dsviz.commands._grade_class import Options, grade_class
 from dsviz.errors import DsvizError
 from dsviz.grading.grade import mark
@@ -37,19 +37,6 @@ LAB = lab_named(SLUG)
 MASTER = ROOT / "solutions" / SLUG / f"{SLUG}.ipynb"
 WRONG = next(a for a in answers("wrong", SLUG) if a.name == "m1_no_write_back")
 FIRST = next(check for check in LAB.checks if check.points)
-
-
-class AtOnce:
-    """An executor that does everything in this process."""
-
-    def __init__(self):
-        self.done = []
-
-    def submit(self, work, task):
-        self.done.append(task.student)
-        future: Future = Future()
-        future.set_result(work(task))
-        return future
 
 
 def hand_in(root, student, made):
@@ -77,7 +64,7 @@ def test_students_are_named_by_folders_or_files_and_checkpoints_are_left_out(tmp
     for name in ("ada/04-quorum/04-quorum.ipynb", "bob.ipynb", "ada/.ipynb_checkpoints/x.ipynb"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text("{}")
-    assert [student for student, _ in notebooks(tmp_path)] == ["bob", "ada"]
+    assert [student.label for student, _ in submissions(tmp_path)] == ["bob", "ada"]
 
 
 @pytest.fixture(scope="module")
@@ -90,7 +77,7 @@ def graded_class(tmp_path_factory):
     hand_in(root, "=eve()", notebook(SLUG, {"store": "class MemoryReplica(Node:"}))
     (root / "stray").mkdir()
     (root / "stray" / "thesis.ipynb").write_text("{}")
-    return root, out, grade_folder(notebooks(root), root, out, AtOnce())
+    return root, out, grade_folder(root, out, AtOnce())
 
 
 def test_each_gets_a_sentence(graded_class):
@@ -117,73 +104,51 @@ def test_each_marked_one_has_a_page_that_needs_nothing_else(graded_class):
             assert not re.search(r"""@import|url\(["']?http""", text)
 
 
-def test_a_second_run_grades_only_what_changed(graded_class):
-    root, out, rows = graded_class
-    again = AtOnce()
-    assert grade_folder(notebooks(root), root, out, again) == rows
-    assert again.done == []
-    hand_in(root, "cleo", notebook(SLUG, {"store": "pass"}))
-    grade_folder(notebooks(root), root, out, again)
-    assert again.done == ["cleo"]
-    hand_in(root, "cleo", notebook(SLUG, {}))
-
-
-def test_another_grader_means_grading_again(graded_class, monkeypatch, tmp_path):
-    root, again = graded_class[0], AtOnce()
-    cleo = [("cleo", root / "cleo" / SLUG / f"{SLUG}.ipynb")]
-    grade_folder(cleo, root, tmp_path, again)
-    monkeypatch.setattr("dsviz.classroom.many.fingerprint", lambda: "another")
-    grade_folder(cleo, root, tmp_path, again)
-    assert again.done == ["cleo", "cleo"]
-
-
-def test_another_secret_means_grading_again(graded_class):
+@pytest.fixture
+def copied(graded_class, tmp_path):
+    """The graded class, for a test to change."""
     root, out, _ = graded_class
-    again = AtOnce()
-    grade_folder(
-        [("cleo", root / "cleo" / SLUG / f"{SLUG}.ipynb")], root, out, again, Settings("s" * 20)
-    )
-    assert again.done == ["cleo"]
+    return shutil.copytree(root, tmp_path / root.name), shutil.copytree(out, tmp_path / "out")
 
 
-def test_practice_results_are_made_again_where_bubblewrap_is_now(graded_class):
-    root, out, rows = graded_class
-    kept = out / "results" / f"{rows_by_student(rows)['cleo']['name']}.json"
-    text = kept.read_text(encoding="utf-8")
-    row = json.loads(text) | {"isolation": "limits"}
-    kept.write_text(json.dumps(row), encoding="utf-8")
-    again = AtOnce()
-    grade_folder(notebooks(root), root, out, again, Settings(sandboxed=True))
-    assert "cleo" in again.done
-    kept.write_text(text, encoding="utf-8")
+def regraded(root, out, **changes):
+    """Grade again, and return how many notebooks that took."""
+    grade_folder(root, out, again := AtOnce(), dataclasses.replace(PUBLIC, **changes))
+    return len(again.done)
 
 
-def recorded(rows):
-    return [Graded(row, submitter_named(row["student"])) for row in rows]
+def test_a_second_run_grades_only_what_changed(graded_class, copied):
+    assert grade_folder(*copied, again := AtOnce()) == graded_class[2]
+    assert again.done == []
+    hand_in(copied[0], "cleo", notebook(SLUG, {"store": "pass"}))
+    assert regraded(*copied) == 1
+
+
+def test_another_version_grades_again_only_on_request(copied, monkeypatch):
+    assert regraded(*copied, regrade=True) == 0
+    monkeypatch.setattr("dsviz.classroom._record.grading.fingerprint", lambda: "another")
+    assert [regraded(*copied, regrade=one) for one in (False, True, True)] == [0, 3, 0]
+
+
+def test_another_secret_grades_again_only_on_request(copied):
+    counts = [regraded(*copied, secret="s" * 20, regrade=one) for one in (False, True, True)]
+    assert counts == [0, 3, 0]
+
+
+def test_practice_results_are_made_again_where_bubblewrap_is_now(tmp_path, monkeypatch):
+    hand_in(tmp_path / "in", "cleo", notebook(SLUG, {}))
+    with monkeypatch.context() as patch:
+        patch.setattr("dsviz.grading.grade.isolation", lambda: "limits")
+        assert [regraded(tmp_path / "in", tmp_path / "out") for _ in range(2)] == [1, 0]
+    counts = [regraded(tmp_path / "in", tmp_path / "out", sandboxed=True) for _ in range(2)]
+    assert counts == [1, 0]
 
 
 def test_spreadsheets_take_names_for_text(graded_class):
-    marks = tables_of(recorded(graded_class[2]), graded_class[1])["marks.csv"]
-    lines = list(csv.DictReader(marks.decode().splitlines()))
-    assert [line["student"] for line in lines if "eve" in line["student"]] == ["'=eve()"]
-    assert [line["points"] for line in lines if line["student"] == "stray"] == [""]
-
-
-def test_a_learning_platform_gets_a_line_a_student_and_a_column_a_lab():
-    def row(student, lab, points, status="marked"):
-        return {"student": student, "lab": lab, "points": points, "status": status}
-
-    rows = [
-        row("ada", "04-quorum", 10), row("ada", "18-write-ahead-log", 7),
-        row("bob", "04-quorum", 3), row("bob", "04-quorum", 6), row("bob", "04-quorum", 5),
-        row("cleo", "18-write-ahead-log", None, "not graded"),
-    ]  # fmt: skip
-    assert _overview(recorded(rows)) == [
-        ["student", "04-quorum", "18-write-ahead-log"],
-        ["ada", 10, 7],
-        ["bob", 6, None],
-        ["cleo", None, None],
-    ]
+    for name, column in (("marks.csv", "points"), ("grades.csv", SLUG)):
+        lines = list(csv.DictReader((graded_class[1] / name).read_text("utf-8").splitlines()))
+        assert [line["student"] for line in lines if "eve" in line["student"]] == ["'=eve()"]
+        assert [line[column] for line in lines if line["student"] == "stray"] == [""]
 
 
 def test_a_folder_without_notebooks_is_said_so(tmp_path):
@@ -216,7 +181,7 @@ def started(folder):
         start_new_session=True,
     )
     end = time.monotonic() + 120
-    while not list((folder / "out" / "results").glob("*.json")):
+    while not list((folder / "out/facts/results").glob("*.json")):
         assert time.monotonic() < end
         assert run.poll() is None, run.communicate()
         time.sleep(0.02)
@@ -243,7 +208,7 @@ def test_a_run_that_was_ended_leaves_nothing_running_and_goes_on(stubs, how):
     run.send_signal(how)
     out, err = run.communicate(timeout=60)
     assert gone(run.pid), session(run.pid)
-    kept = {path: path.stat().st_mtime_ns for path in (stubs / "out" / "results").glob("*.json")}
+    kept = {path: path.stat().st_mtime_ns for path in (stubs / "out/facts/results").glob("*.json")}
     assert 1 <= len(kept) < 5
     if how == signal.SIGINT:
         assert re.fullmatch(r"Grading .*\nstopped: .* the same command to resume\n", err)
@@ -321,7 +286,8 @@ KINDS = ("whole", "doubled", "missing", "no metadata", "nonsense", "empty", "no 
 def test_nbgrader_gets_every_graded_cell_once_whatever_was_handed_in(kind, master, tmp_path):
     path = tmp_path / f"{SLUG}.ipynb"
     path.write_text(broken(kind), encoding="utf-8")
-    made = rebuilt(path, master)
+    entry = entry_of(submitter_named("ada"), path, tmp_path)
+    made = rebuilt(entry.notebook, master, LAB, entry.problem)
     nbformat.validate(made)
     assert sorted(graded_ids(made)) == sorted(graded_ids(master))
     by_id = {cell.id: cell for cell in made.cells}

@@ -5,7 +5,7 @@ import re
 import shlex
 
 import pytest
-from classroom.importing import fill
+from classroom.importing import fill, import_file
 from classroom.test_platforms import OTHER, table
 from classroom.test_students import put
 
@@ -153,8 +153,17 @@ def test_ids_are_never_overwritten(filled):
 
 def test_the_wrong_labs_notebook_does_not_replace_an_earlier_grade(filled):
     roster = canvas(("04-quorum (6)", "10.00", "9.00"), (f"{LAB} (7)", "10.00", ""))
-    with pytest.raises(DsvizError, match=f"by mistake. To skip them, add --lab {LAB}"):
-        filled(roster, CANVAS | {"vegatomas_4104_90014_a": {"04-quorum": 0}})
+    rows, said, _ = filled(roster, CANVAS | {"vegatomas_4104_90014_a": {"04-quorum": 0}})
+    assert column(rows, "04-quorum (6)") == ["9.00"] * 4
+    assert column(rows, f"{LAB} (7)") == ["2", "1", "0", ""]
+    assert "Vega, Tomas (4104) keeps 9.00 instead of 0" in said
+
+
+def test_a_doubt_about_a_stray_labs_column_stops_nobody_else(filled):
+    roster = canvas(("Quiz on 04-quorum (6)", "10.00", ""), (f"{LAB} (7)", "10.00", ""))
+    rows, said, complete = filled(roster, CANVAS | {"vegatomas_4104_90014_a": {"04-quorum": 9}})
+    assert (column(rows, f"{LAB} (7)"), complete) == (["2", "1", "0", ""], False)
+    assert "04-quorum is in no file to import: the column 'Quiz on 04-quorum' mentions" in said
 
 
 SCALE = ENGLISH.replace("Maximum grade", "Scale")
@@ -184,7 +193,7 @@ def test_a_column_that_takes_no_points_is_refused(case, filled, tmp_path):
     rows, export, advice = NO_POINTS[case]
     with pytest.raises(DsvizError, match=advice):
         filled(rows, export)
-    assert not (tmp_path / "gradebook.csv").exists()
+    assert not list(tmp_path.glob("*-*-*.csv"))
 
 
 @pytest.mark.parametrize("maximum", ["2.0E+01", "2,00E+01", "2e1", "200E-1", "20.00"])
@@ -203,7 +212,7 @@ def test_a_column_that_canvas_computes_is_called_read_only(maximum, filled):
 def test_an_unreadable_maximum_is_quoted(maximum, filled, tmp_path):
     with pytest.raises(DsvizError, match=re.escape(f"has {maximum!r} under Points Possible")):
         filled(canvas((f"{LAB} (7)", maximum, "")), CANVAS)
-    assert not (tmp_path / "gradebook.csv").exists()
+    assert not list(tmp_path.glob("*-*-*.csv"))
 
 
 def test_a_worksheets_maximum_with_an_exponent_is_not_a_scale(filled):
@@ -220,7 +229,7 @@ def test_brightspace_gets_the_ids_and_the_points_only(filled, tmp_path):
     points = f"{LAB} Points Grade <Numeric MaxPoints:25>"
     derived = [f"{LAB} Weighted Grade <Numeric MaxPoints:25>", f"{LAB} Scheme Symbol"]
     rows, _, _ = filled(brightspace(points, *derived), BRIGHTSPACE)
-    assert table(tmp_path / "gradebook.csv")[0] == ["OrgDefinedId", points, "End-of-Line Indicator"]
+    assert table(import_file(tmp_path))[0] == ["OrgDefinedId", points, "End-of-Line Indicator"]
     assert column(rows, points) == ["5", "2.5", "0", ""]
 
 
@@ -248,14 +257,14 @@ def test_canvas_with_separate_names_gets_no_byte_order_mark(filled, tmp_path):
     names = [["LastName", "FirstName"], ["Points Possible", ""]]
     names += [row[0].split(", ") for row in roster[2:]]
     assert filled([a + b[1:] for a, b in zip(names, roster, strict=True)], CANVAS)[2]
-    assert (tmp_path / "gradebook.csv").read_bytes().startswith(b"LastName,")
+    assert (import_file(tmp_path)).read_bytes().startswith(b"LastName,")
 
 
 def test_canvas_gets_only_the_ids_the_labs_column_and_the_new_grades(filled, tmp_path):
     roster = canvas(("Essay (6)", "5.00", "4.00"), (f"{LAB} (7)", "20.00", ""))
     roster[3][5] = "2.00"
     filled(roster, CANVAS)
-    assert table(tmp_path / "gradebook.csv") == [
+    assert table(import_file(tmp_path)) == [
         ["Student", "ID", "SIS Login ID", "Section", f"{LAB} (7)"],
         ["Points Possible", "", "", "", "20"],
         ["Okafor, Mira", "4101", "u0", "A", "4"],
@@ -266,16 +275,16 @@ def test_canvas_gets_only_the_ids_the_labs_column_and_the_new_grades(filled, tmp
 def test_canvas_gets_no_empty_cell_which_would_erase_a_grade(filled, tmp_path):
     export = CANVAS | {"okaformira_4101_90011_a": {LAB: 2, "04-quorum": 9}}
     filled(canvas(("04-quorum", "10", ""), (LAB, "10", "")), export)
-    found = {path.name: [row[4:] for row in table(path)] for path in tmp_path.glob("gradebook*")}
+    found = {path.name: [row[4:] for row in table(path)] for path in tmp_path.glob("canvas*")}
     assert found == {
-        "gradebook-04-quorum.csv": [["04-quorum"], ["10"], ["9"]],
-        f"gradebook-{LAB}.csv": [[LAB], ["10"], ["2"], ["1"], ["0"]],
+        "canvas-A-04-quorum.csv": [["04-quorum"], ["10"], ["9"]],
+        f"canvas-A-{LAB}.csv": [[LAB], ["10"], ["1"], ["2"], ["0"]],
     }
 
 
 def test_a_worksheet_does_not_repeat_its_feedback_comments(filled, tmp_path):
     filled(with_column(worksheet(), 9, "Feedback comments", *["Good"] * 4), MOODLE)
-    head, *rows = table(tmp_path / "gradebook.csv")
+    head, *rows = table(import_file(tmp_path))
     assert head == [*ENGLISH.split(",")[:3], "Grade", "Submitted at", "Graded at"]
     assert [row[3] for row in rows] == ["2", "1", "0"]
 
@@ -322,7 +331,7 @@ def test_a_stated_maximum_is_read_in_any_language_and_not_contradicted(filled, t
     roster[1][0] = "Mögliche Punkte"
     rows, said, _ = filled(roster, CANVAS)
     assert (column(rows, f"{LAB} (7)"), "Punkte" in said) == (["20", "10", "0", ""], False)
-    assert table(tmp_path / "gradebook.csv")[1] == ["Points Possible", "", "", "", "100"]
+    assert table(import_file(tmp_path))[1] == ["Points Possible", "", "", "", "100"]
     with pytest.raises(DsvizError, match="is worth 100 points"):
         filled(roster, CANVAS, maxima=["10"])
 
@@ -377,7 +386,7 @@ def test_a_translated_blackboard_column_is_scaled(head, details, filled, tmp_pat
     heading = f"{LAB} [{details}] |5510"
     rows, _, _ = filled(blackboard(heading, head), BLACKBOARD)
     assert column(rows, heading) == ["20", "10", "0", ""]
-    assert '"Okafor","Mira",' in (tmp_path / "gradebook.csv").read_text("utf-8")
+    assert '"Okafor","Mira",' in (import_file(tmp_path)).read_text("utf-8")
 
 
 def test_unknown_headings_are_not_a_student(filled):
@@ -468,7 +477,12 @@ def test_the_command_stops_before_grading_and_its_advice_works(tmp_path, monkeyp
         assert not (tmp_path / "graded").exists()
         command += option
     assert main(command) == 0
-    assert [row[-1] for row in table("graded/gradebook.csv")] == ["Lab 10 (702)", "10", "0", "0"]
+    assert [row[-1] for row in table(f"graded/canvas-A-{LAB}.csv")] == [
+        "Lab 10 (702)",
+        "10",
+        "0",
+        "0",
+    ]
 
 
 @pytest.mark.parametrize(("title", "fits"), [("Lab 0", True), ("Lab 00", True), ("Lab 3", False)])

@@ -2,17 +2,21 @@
 
 import json
 import os
+import re
 import shutil
+import time
+from datetime import date, timedelta
 from io import BytesIO
 from pathlib import Path
 from zipfile import ZipFile
 
 import nbformat
 import pytest
-from classroom.test_gradebooks import FILE, canvas, saved, worksheet
+from classroom.terms import Remembering, grades, worth
+from classroom.test_gradebooks import FILE, GERMAN, canvas, saved, with_column, worksheet
 from classroom.test_platforms import METADATA, NB, OTHER, SLUG, TWO, ZERO, table
 from classroom.test_students import put, zipped
-from own_course import OWN, new_course, scale, with_store
+from own_course import NO_SYNC, OWN, STORE, new_course, rewrite, scale, with_store
 
 from dsviz.classroom.feedback import framed
 from dsviz.commands.cli import main
@@ -28,21 +32,21 @@ LATE_ON_CANVAS = {f"okaformira_4101_1_{NB}": TWO, f"lindjonas_LATE_4102_2_{NB}":
 
 
 @pytest.fixture
-def grade(capsys):
-    """Grade these files, and return the exit status, each student's points, and the output."""
+def grade(dsviz):
+    """Grade these files, and return the exit status, each submitter's points, and the output."""
 
     def run(files, more="", *words, folder="in"):
         put(Path(folder), files)
         Path("course.toml").write_text(TERM + more, encoding="utf-8")
-        status = main(["grade", folder, "--jobs", "1", *words])
-        rows = table("graded/grades.csv")[1:] if Path("graded/grades.csv").exists() else []
-        return status, {row[0]: row[1] for row in rows}, "".join(capsys.readouterr())
+        status, said = dsviz("grade", folder, *words)
+        points = grades() if Path("graded/grades.csv").exists() else {}
+        return status, {who: got for who, got in points.items() if got or "(" not in who}, said
 
     return run
 
 
-def attempt(user, time, work=TWO, name=NB):
-    return {f"Lab_{user}_attempt_2026-10-{time}_{name}": work}
+def attempt(user, when, work=TWO, name=NB):
+    return {f"Lab_{user}_attempt_2026-10-{when}_{name}": work}
 
 
 def test_each_day_or_part_of_a_day_costs_and_the_last_minute_does_not(grade):
@@ -70,61 +74,64 @@ def test_other_platforms_have_times_too(grade, files, words):
 
 
 def test_without_a_rule_only_a_late_attempt_that_raises_a_grade_needs_a_review(grade):
-    files = attempt("ada", "12-10-00-00") | attempt("ada", "28-10-00-00", TWO + " ")
+    files = attempt("ada", "12-10-00-00") | attempt("ada", "28-10-00-00", worth(2, "again"))
     assert grade(files)[:2] == (0, {"ada": "2"})
     files = attempt("ben", "12-10-00-00", ZERO) | attempt("ben", "28-10-00-00")
     status, _, said = grade(files)
-    assert (status, f"ben, {SLUG}: Handed in" in said, "16 days late" in said) == (1, True, True)
+    assert (status, f"Review ben ({SLUG}): Handed in" in said, "16 days late" in said) == (
+        1,
+        True,
+        True,
+    )
 
 
 def test_a_late_attempt_in_a_later_download_does_not_lower_a_grade(grade):
     grade(attempt("ada", "12-10-00-00"), RULE)
-    assert grade(attempt("ada", "14-10-00-00", TWO + " "), RULE, folder="later")[1] == {"ada": "2"}
-
-
-def test_a_change_names_the_saved_grades_that_it_outdates(grade):
-    def extension(day):
-        return f'{RULE}[extensions]\nada = {{ "{SLUG}" = 2026-10-{day} }}'
-
-    grade(attempt("ada", "14-10-00-00"), RULE)
-    grade(attempt("ben", "12-10-00-00"), RULE, folder="punctual")
-    week = attempt("ben", "19-10-00-00", OTHER, "10-cqrs.ipynb")
-    assert grade(week, RULE, folder="later")[0] == 0
-    status, _, said = grade({}, extension(14), folder="later")
-    assert (status, f"so grade {Path('in').absolute()} again" in said) == (1, True)
-    assert "punctual" not in said
-    assert grade({}, extension(14))[:2] == (0, {"ada": "2", "ben": "2"})
-    assert grade({}, extension("01"))[1]["ada"] == "1"  # it never shortens the time
-
-
-@pytest.mark.parametrize(
-    ("files", "before", "after"),
-    [
-        (attempt("ada", "14-10-00-00"), RULE + EXTENDED, RULE),
-        (attempt("ada", "14-10-00-00"), RULE + EXTENDED, RULE + EXTENDED.replace("14", "13")),
-        ({f"ada/{NB}": TWO}, "", RULE),
-        ({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "12"), RULE + SUBMITTED),
-    ],
-)
-def test_a_grade_that_was_in_time_only_by_the_old_dates_is_outdated(grade, files, before, after):
-    assert grade(files, before)[:2] == (0, {"ada": "2"})
-    week = attempt("ben", "19-10-00-00", OTHER, "10-cqrs.ipynb")
-    assert grade(week, before, folder="later")[0] == 0
-    status, _, said = grade({}, after, folder="later")
-    assert (status, f"so grade {Path('in').absolute()} again" in said) == (1, True)
-
-
-def test_a_late_attempt_is_not_compared_with_one_that_had_other_points(grade, tmp_path):
-    os.chdir(new_course(tmp_path / "fall"))
-    saved("roster.csv", canvas((SLUG, "100.00", "")))
-    grade(attempt("u0", "12-10-00-00"), RULE, "--roster", "roster.csv")
-    scale(Path(), SLUG, 10)
-    files = attempt("u0", "14-10-00-00", ZERO)
-    assert grade(files, RULE, "--roster", "roster.csv", folder="later")[0] == 1
-    assert {row[-1] for one in Path("graded").glob("gradebook*") for row in table(one)[2:]} <= {
-        "20"
+    assert grade(attempt("ada", "14-10-00-00", worth(2, "again")), RULE, folder="later")[1] == {
+        "ada": "2"
     }
-    assert grade(files, RULE, "--roster", "roster.csv")[:2] == (0, {"u0": "20"})
+
+
+def test_a_changed_date_applies_to_every_section_without_grading_again(grade, dsviz):
+    saved("a.csv", [["ID", "Name"], ["ada", "Ada Byron"]])
+    grade(attempt("ada", "14-10-00-00"), RULE, "--roster", "a.csv")
+    grade(attempt("ben", "13-10-00-00"), RULE, folder="b")
+    shutil.rmtree("in")
+    count = Remembering.count
+    status, points, said = grade({}, RULE + EXTENDED, folder="b")
+    assert (status, points, f"ada, {SLUG}: 1 -> 2" in said) == (0, {"ada": "2", "ben": "1.5"}, True)
+    assert table(f"graded/gradebook-a-{SLUG}.csv")[1] == ["ada", "Ada Byron", "2"]
+    terms = {
+        TERM + RULE + EXTENDED.replace("14", "01"): ["1", "1.5"],  # it never shortens the time
+        TERM + RULE.replace("5", "1"): ["1.8", "1.9"],
+        TERM.replace("10-12", "10-13") + RULE: ["1.5", "2"],
+    }
+    for term, points in terms.items():
+        assert (dsviz("grade", files={"course.toml": term})[0], [*grades().values()]) == (0, points)
+    assert Remembering.count == count
+
+
+def test_changed_points_are_graded_again_from_the_stored_notebooks(grade, tmp_path):
+    os.chdir(new_course(tmp_path / "fall"))
+    grade(attempt("u0", "12-10-00-00"), RULE)
+    shutil.rmtree("in")
+    scale(Path(), SLUG, 10)
+    status, points, said = grade(attempt("u0", "14-10-00-00", ZERO), RULE, folder="later")
+    assert (status, points, f"u0, {SLUG}: 2 -> 20" in said) == (0, {"u0": "20"}, True)
+
+
+def test_a_reworded_lab_is_graded_again_and_each_line_names_the_rule(tmp_path, capsys):
+    os.chdir(new_course(tmp_path / "fall"))
+    work = {who: with_store(Path(), f"{NO_SYNC}# {who}") for who in ("ada", "ben")}
+    assert main(["grade", str(put(Path("a"), {"ada.ipynb": work["ada"]}))]) == 0
+    shutil.rmtree("a")
+    rewrite(Path(), OWN, '"One store"', '"A store"')
+    capsys.readouterr()
+    assert main(["grade", str(put(Path("b"), {"ben.ipynb": work["ben"]}))]) == 0
+    out, err = capsys.readouterr()
+    assert re.search(r"Grading 2 notebooks on .* will take", err)
+    assert ("2/10  rule 1 is broken" in out, "another version" in out) == (True, False)
+    assert grades(OWN) == {"ada": "2", "ben": "2"}
 
 
 def test_the_grades_of_a_removed_lab_stay_and_block_nothing(grade, tmp_path):
@@ -132,7 +139,7 @@ def test_the_grades_of_a_removed_lab_stay_and_block_nothing(grade, tmp_path):
     grade({f"ada/{OWN}.ipynb": with_store(Path(), "")})
     shutil.rmtree(f"source/{OWN}")
     assert grade({f"ada/{NB}": TWO}, folder="later")[0] == 0
-    assert table("graded/grades.csv") == [["student", SLUG, OWN], ["ada", "2", "0"]]
+    assert (grades(), grades(OWN)) == ({"ada": "2"}, {"ada": "0"})
 
 
 @pytest.mark.parametrize("rule", ["", RULE])
@@ -143,12 +150,15 @@ def test_a_notebook_in_a_later_assignment_raises_no_grade_by_itself(grade, rule)
     files = week | {f"okaformira_4101_5_{NB}": TWO}
     status, _, said = grade(files, rule, "--roster", "roster.csv", folder="later")
     assert (status, "the later assignment 10-cqrs" in said) == (1, True)
-    assert "2" not in {row[-1] for file in Path("graded").glob("gradebook*") for row in table(file)}
+    assert "2" not in {
+        row[-1] for file in Path("graded").glob("canvas*.csv") for row in table(file)
+    }
 
 
-def test_canvas_has_no_times_so_the_command_stops_until_it_gets_them(grade):
+def test_canvas_has_no_times_so_only_a_late_student_waits_for_one(grade):
     status, points, said = grade(LATE_ON_CANVAS, RULE)
-    assert (status, points, "handed in by lindjonas_4102." in said) == (2, {}, True)
+    assert (status, points) == (1, {"okaformira_4101": "2", "lindjonas_4102": ""})
+    assert "Canvas marks this attempt as late. Add its time under [submitted]" in said
     known = f'{RULE}[submitted]\n4102 = {{ "{SLUG}" = 2026-10-13T08:00:00 }}'
     assert grade({}, known)[:2] == (0, {"okaformira_4101": "2", "lindjonas_4102": "1.5"})
     assert grade({})[0] == 1
@@ -184,13 +194,13 @@ def test_new_work_with_a_new_time_is_graded(grade):
 
 def test_work_keeps_its_time_when_it_is_handed_in_again(grade):
     def collected(day, more):
-        time = {f"ada/{SLUG}/timestamp.txt": f"2026-10-{day} 10:00:00 UTC"}
-        return grade(time | {f"ada/{SLUG}/{NB}": TWO}, more, folder="submitted")[:2]
+        stamp = {f"ada/{SLUG}/timestamp.txt": f"2026-10-{day} 10:00:00 UTC"}
+        return grade(stamp | {f"ada/{SLUG}/{NB}": TWO}, more, folder="submitted")[:2]
 
     assert collected(12, RULE) == collected(14, RULE) == (0, {"ada": "2"})
     Path("course.toml").write_text(TERM.replace("10-12", "10-11") + RULE, "utf-8")
     assert main(["grade", "submitted", "--jobs", "1"]) == 0
-    assert table("graded/grades.csv")[1][1] == "1.5"
+    assert grades() == {"ada": "1.5"}
 
 
 def test_a_corrected_time_or_time_zone_counts(grade):
@@ -200,7 +210,7 @@ def test_a_corrected_time_or_time_zone_counts(grade):
     moved = TERM.replace("Europe/Berlin", "UTC").replace("10-12", "10-12T22:00:00")
     Path("course.toml").write_text(moved + RULE + SUBMITTED, "utf-8")
     assert main(["grade", "in", "--jobs", "1"]) == 0
-    assert table("graded/grades.csv")[2][:2] == ["ben", "1.5"]
+    assert grades()["ben"] == "1.5"
 
 
 def test_each_download_keeps_the_time_that_was_supplied_for_it(grade):
@@ -209,77 +219,183 @@ def test_each_download_keeps_the_time_that_was_supplied_for_it(grade):
 
     results = [
         grade({f"lindjonas_LATE_4102_2_{NB}": TWO}, supplied("13")),
-        grade({f"lindjonas_LATE_4102_3_{NB}": TWO + " "}, supplied("14"), folder="later"),
+        grade({f"lindjonas_LATE_4102_3_{NB}": worth(2, "again")}, supplied("14"), folder="later"),
         grade({}, supplied("14")),
         grade({}, supplied("14"), folder="later"),
     ]
     assert [one[:2] for one in results] == [(0, {"lindjonas_4102": "1.5"})] * 4
 
 
-def test_one_supplied_time_is_not_for_two_downloads(grade):
-    put(Path("later"), {f"lindjonas_LATE_4102_3_{NB}": TWO})
+def test_one_supplied_time_is_not_for_two_downloads_but_a_list_is(grade):
+    put(Path("in"), {f"lindjonas_LATE_4102_2_{NB}": ZERO})
+    time.sleep(0.05)  # the order of the downloads is that of their arrival
     known = RULE + SUBMITTED.replace("ada", "4102")
-    files = {f"lindjonas_LATE_4102_2_{NB}": ZERO}
-    put(Path("in"), files)
-    Path("course.toml").write_text(TERM + known, "utf-8")
-    assert main(["grade", "in", "later", "--jobs", "1"]) == 1
+    status, _, said = grade({f"lindjonas_LATE_4102_3_{NB}": TWO}, known, folder="later")
+    assert status == 0
+    status, _, said = grade({}, known)
+    assert (status, "list a time for each of the 2" in said) == (1, True)
+    both = known.replace("2026-10-14", "[2026-10-13T08:00:00, 2026-10-14T08:00:00]")
+    assert grade({}, both)[:2] == (0, {"lindjonas_4102": "1"})
 
 
-def test_an_outdated_attempt_that_is_gone_needs_a_review_that_can_be_closed(grade):
-    def run(files, more, cell):
-        saved("a.csv", [["ID", "Name", SLUG], ["ada", "Ada Byron", cell]])
-        return grade(files, more, "--roster", "a.csv", "--max-points", "10")
-
-    run({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "13"), "")
-    stricter = RULE.replace("5", "6") + SUBMITTED
-    status, _, said = run({f"ada/{NB}": TWO + " "}, stricter, "")
-    assert (status, "Review these grades" in said, " again." in said) == (1, True, False)
-    assert run({}, stricter, "1.4")[:2] == (0, {"ada": "1.4"})
+def test_new_work_in_time_is_not_doubted_for_a_lower_copy_after_it(grade):
+    stamp = {f"ada/{SLUG}/timestamp.txt": "2026-10-12 10:00:00 UTC"}
+    for work in (TWO, ZERO):
+        files = stamp | {f"ada/{SLUG}/{NB}": work}
+        assert grade(files, RULE, folder="submitted")[:2] == (0, {"ada": "2"})
 
 
-def test_the_advice_for_missing_times_works(grade):
-    assert "keep only percent_per_day = 0" in grade(LATE_ON_CANVAS, RULE + "max_days = 3")[2]
+def test_without_a_penalty_no_time_is_needed(grade):
+    assert grade(LATE_ON_CANVAS, RULE + "max_days = 3")[0] == 1
     status, points, said = grade({}, RULE.replace("5", "0"))
     assert (status, {*points.values()}, "in time" in said) == (0, {"2"}, False)
 
 
-def test_another_sections_extension_is_no_mistake_once_its_roster_has_been_seen(grade):
-    saved("a.csv", [["ID", "Name"], ["ada", "Ada Byron"], ["di", "Di Lee"]])
-    saved("b.csv", [["ID", "Name"], ["ben", "Ben Bit"], ["cy", "Cy Young"]])
+def test_nothing_without_a_time_is_late_before_it_is_due(dsviz):
+    due = date.today() + timedelta(60)
+    files = {f"in/wrong/{NB}": TWO, "course.toml": TERM.replace("2026-10-12", str(due)) + RULE}
+    assert (dsviz("grade", "in", files=files)[0], grades()) == (0, {"wrong": "2"})
+    assert (dsviz("grade", files={"course.toml": TERM + RULE})[0], grades()) == (1, {"wrong": ""})
+
+
+def test_an_unknown_students_extension_holds_back_only_those_whom_it_would_help(grade, dsviz):
+    saved("a.csv", [["ID", "Name"], ["ada", "Ada Byron"], ["di", "Di Lee"], ["ed", "Ed Roy"]])
+    saved("b.csv", [["ID", "Name"], ["cy", "Cy Young"]])
     term = f'{RULE}{EXTENDED}"Cy Young" = {{ "{SLUG}" = 2026-10-14 }}'
-    late = attempt("ada", "14-10-00-00") | attempt("di", "14-10-00-00")
-    options = ("--max-points", "10", "--roster")
-    assert grade(late, term, *options, "a.csv")[0] == 2
-    assert grade(attempt("ben", "14-10-00-00"), term, *options, "b.csv", folder="b")[0] == 0
-    assert grade(late, term, *options, "a.csv")[:2] == (0, {"ada": "2", "ben": "1", "di": "1"})
-    assert grade(late, term.replace("Young", "Yung"), *options, "a.csv")[0] == 2
-    saved("a.csv", [["ID", "Name", "Email"], ["ada", "Ada Byron", "ab@example.edu"]])
-    mistyped = RULE + EXTENDED.replace("ada", '"a.b@example.edu"')
-    assert grade(late, mistyped, *options, "a.csv")[0] == 2
-    assert grade(late, term)[0] == 2  # without a roster, that may be Ada's other name
+    files = (
+        attempt("ada", "14-10-00-00") | attempt("di", "14-10-00-00") | attempt("ed", "12-10-00-00")
+    )
+    status, points, said = grade(files, term, "--roster", "a.csv")
+    assert (status, points) == (1, {"ada": "2", "di": "", "ed": "2"})
+    assert "course.toml, line 7: the student 'Cy Young' is in no roster" in said
+    assert (dsviz("grade", "--roster", "b.csv")[0], grades()["di"]) == (0, "1")
+    assert grade({}, term.replace("Young", "Yung"))[0] == 1
 
 
-def test_a_name_that_fits_two_students_is_a_mistake(grade):
-    saved("a.csv", [["ID", "Name"], ["ada", "Li Wei"], ["ben", "Li Wei"]])
+def test_a_name_that_fits_two_students_extends_nothing_on_a_guess(grade):
+    saved("a.csv", [["ID", "Name"], ["ada", "Li Wei"], ["ben", "Li Wei"], ["cy", "Cy Young"]])
     term = RULE + EXTENDED.replace("ada", '"Li Wei"')
-    status, _, said = grade(attempt("ada", "12-10-00-00"), term, "--roster", "a.csv")
-    assert (status, "line 6: 'Li Wei' fits several" in said) == (2, True)
+    files = attempt("ada", "14-10-00-00") | attempt("cy", "14-10-00-00")
+    status, points, said = grade(files, term, "--roster", "a.csv")
+    assert (status, points) == (1, {"ada": "", "cy": "1"})
+    assert "line 6: 'Li Wei' fits several" in said
 
 
 def test_a_student_cannot_supply_a_time(grade):
     files = {f"ada/{NB}": TWO, "ada/timestamp.txt": "2026-10-01 10:00:00 UTC"}
-    assert grade(files, RULE)[0] == 2
+    assert grade(files, RULE)[:2] == (1, {"ada": ""})
 
 
-def test_an_extension_moves_one_deadline_and_needs_a_known_student(grade):
+def test_an_extension_moves_one_deadline_under_any_of_the_students_names(grade):
     files = attempt("u0", "14-10-00-00") | attempt("u1", "14-10-00-00")
     extension = f'{RULE}[extensions]\n"{{}}" = {{{{ "{SLUG}" = 2026-10-14 }}}}'.format
     assert grade(files, extension("u0"))[:2] == (0, {"u0": "2", "u1": "1"})
     saved("roster.csv", canvas((SLUG, "10.00", "")))
     assert grade({}, extension("Jonas Lind"), "--roster", "roster.csv")[1] == {"u0": "1", "u1": "2"}
-    for words in ((), ("--roster", "roster.csv")):
-        status, _, said = grade({}, extension("u9"), *words)
-        assert (status, "course.toml, line 6: the student 'u9'" in said) == (2, True)
+
+
+@pytest.mark.parametrize(
+    ("due", "stamp", "days"),
+    [
+        ("2026-10-31T20:00:00", "2026-11-02 00:30:00.000000 UTC", 1),
+        ("2026-10-31T20:00:00", "2026-11-02 01:01:00.000000 UTC", 2),
+        ("2026-03-07T20:00:00", "2026-03-09 00:00:59.000000 UTC", 1),
+        ("2026-03-07T20:00:00", "2026-03-09 00:30:00.000000 UTC", 2),
+        ("2026-02-01", "2026-02-02 05:30:00.123456 CET", 0),
+        ("2026-02-01", "2026-02-02 06:30:00.123456 CET", 1),
+        ("2026-02-01", "2026-02-02 05:30:00.123456 +0100", 0),
+        ("2026-02-01", "2026-02-02 01:30:00.123456 XYZ", None),
+        ("2026-02-01", "9999-12-31 23:59:00 EST", None),
+    ],
+)
+def test_a_late_day_ends_at_the_due_time_on_the_courses_clock(dsviz, due, stamp, days):
+    term = f'time_zone = "America/New_York"\nsteps = [{{ lab = "{SLUG}", due = {due} }}]\n'
+    files = {f"submitted/ada/{SLUG}/{NB}": TWO, f"submitted/ada/{SLUG}/timestamp.txt": stamp}
+    said = dsviz("grade", "submitted", files=files | {"course.toml": f"{term}{RULE}max_days = 1"})[
+        1
+    ]
+    assert grades()["ada"] == {0: "2", 1: "1.5", 2: "0", None: ""}[days]
+    assert ("in timestamp.txt cannot be read" in said) == (days is None)
+
+
+def on_moodle(grade, change, term=RULE):
+    """Grade Mira and Jonas, who are both two days late, with a changed worksheet."""
+    saved("roster.csv", change(rows := worksheet()) or rows)
+    files = {f"{name}{FILE}/{NB}": TWO for name in ("Mira Okafor_6101", "Jonas Lind_6102")}
+    status, points, said = grade(files, term, "--roster", "roster.csv")
+    return status, [points[name] for name in ("Mira Okafor", "Jonas Lind")], said
+
+
+def with_cell(column, text):
+    return lambda rows: rows[1].__setitem__(column, text)
+
+
+@pytest.mark.parametrize(
+    ("column", "text", "cause"),
+    [
+        (1, "Mira Berg", "fits no row of roster.csv (its number belongs to Mira Berg"),
+        (7, "ask Kim", "The time 'ask Kim' in roster.csv cannot be read"),
+        (3, "Submitted - Extension granted until: 15/10/26", "may show an extension"),
+    ],
+)
+def test_one_row_of_a_worksheet_concerns_only_its_student(grade, column, text, cause):
+    status, points, said = on_moodle(grade, with_cell(column, text))
+    assert (status, points, cause in said) == (1, ["", "1"], True)
+
+
+UNTIL = "Thursday, 15 October 2026, 11:59 PM"
+
+
+def with_due_dates(rows):
+    return with_column(rows, 4, "Due date", UNTIL, *["Monday, 12 October 2026, 11:59 PM"] * 3)
+
+
+@pytest.mark.parametrize(
+    "change", [with_cell(3, f"Submitted - Extension granted until: {UNTIL} - "), with_due_dates]
+)
+def test_moodles_extension_counts_until_it_is_voided(grade, dsviz, change):
+    assert on_moodle(grade, change)[:2] == (0, ["2", "1"])
+    assert on_moodle(grade, lambda rows: rows)[:2] == (0, ["2", "1"])  # an older worksheet
+    [id] = re.findall(r"Extension (\w+) for", dsviz("decide", "Mira Okafor")[1])
+    assert dsviz("decide", "Mira Okafor", "--void", id)[0] == 0
+    assert on_moodle(grade, change)[:2] == (0, ["1", "1"])
+
+
+def test_a_date_in_a_translated_status_is_not_ignored(grade):
+    def change(_):
+        rows = worksheet(GERMAN, "Teilnehmer/in")
+        rows[1][3] += " - Verlängertes Abgabeende bis: Donnerstag, 15. Oktober 2026, 23:59"
+        return rows
+
+    assert on_moodle(grade, change)[:2] == (1, ["", "1"])
+    extended = RULE + EXTENDED.replace("ada", '"Mira Okafor"')
+    assert on_moodle(grade, change, extended)[:2] == (0, ["2", "1"])
+
+
+def test_last_weeks_notebook_in_moodles_download_stops_nobody(grade):
+    saved("roster.csv", worksheet())
+    files = {f"{name}{FILE}/a.ipynb": OTHER for name in ("Mira Okafor_6101", "Jonas Lind_6102")}
+    files[f"Mira Okafor_6101{FILE}/{NB}"] = TWO
+    assert grade(files, RULE, "--roster", "roster.csv")[:2] == (
+        0,
+        {"Jonas Lind": "", "Mira Okafor": "1"},
+    )
+    assert [path.name for path in Path("graded").glob("moodle*.csv")] == [
+        "moodle-roster-10-cqrs.csv"
+    ]
+
+
+@pytest.mark.parametrize(("day", "outcome"), [(17, "Passed"), (19, "Not passed: the late penalty")])
+def test_a_penalty_below_the_pass_mark_is_no_pass(grade, tmp_path, day, outcome):
+    os.chdir(new_course(tmp_path / "fall"))
+    term = f'time_zone = "UTC"\nsteps = [{{ lab = "{OWN}", due = 2026-10-12 }}]\n{RULE}'
+    files = attempt("ada", f"{day}-10-00-00", with_store(Path(), STORE), "a.ipynb")
+    put(Path("in"), files)
+    put(Path(), {"course.toml": term})
+    assert main(["grade", "in"]) == 0
+    [row] = json.loads(Path("graded/marks.json").read_bytes())
+    assert row["passed"] == (outcome == "Passed")
+    assert f'">{outcome}' in Path("graded", row["feedback"]).read_text("utf-8")
 
 
 def test_canvas_gets_feedback_under_the_names_and_types_of_the_uploads(grade):

@@ -1,17 +1,17 @@
 """What goes back to Moodle overrides nobody without a grade, and reaches the right student."""
 
+import re
 import zipfile
-from io import BytesIO
 
 import pytest
-from classroom.importing import fill
+from classroom.importing import fill, import_file, recorded
 from classroom.test_gradebooks import saved, table
 
-from dsviz.classroom._record import Record
-from dsviz.classroom.layout import Entry
-from dsviz.classroom.outputs import moodle_feedback
+from dsviz.classroom._moodle_files import participants_in
+from dsviz.classroom.gradebook import Choices
 from dsviz.classroom.platforms import MOODLE, Person, Submitter
 from dsviz.classroom.roster import Roster
+from dsviz.errors import DsvizError
 
 FIRST, SECOND = "04-quorum", "10-cqrs"
 COLUMNS = (f"{FIRST}=Lab 4", f"{SECOND}=Lab 10")
@@ -39,10 +39,10 @@ def test_no_file_has_a_cell_without_a_new_grade(head, tmp_path):
     roster = roster_of(tmp_path, head, *(f"{row},179868593{n}" for n, row in enumerate(rows)))
     grades = {ADA: {FIRST: 7, SECOND: 0}, BEN: {FIRST: 9, SECOND: 5}}
     said = fill(roster, grades, tmp_path, COLUMNS, maxima=[f"{FIRST}=10", f"{SECOND}=10"]).said
-    first, second = (table(tmp_path / f"gradebook-{lab}.csv")[1:] for lab in (FIRST, SECOND))
+    first, second = (table(import_file(tmp_path, lab))[1:] for lab in (FIRST, SECOND))
     assert [row[-3:-1] for row in first] == [["a@x.org", "7"], ["b@x.org", "9"]]
     assert [row[-3:] for row in second] == [["a@x.org", "0", "1798685930"]]
-    assert table(tmp_path / f"gradebook-{FIRST}.csv")[0][-1] == head.split(",")[-1]
+    assert table(import_file(tmp_path, FIRST))[0][-1] == head.split(",")[-1]
     assert "overridden" in said
 
 
@@ -59,17 +59,15 @@ def test_a_draft_and_an_overridden_grade_are_named(status, tmp_path):
 
 
 def feedback(folder, points, roster=None):
-    entries, rows, record = [Entry(who, folder, FIRST) for who, _ in points], [], Record(folder)
-    for who, got in points:
-        (folder / f"{got}.html").write_text(str(got))
-        row = {"student": who.label, "status": "marked", "lab": FIRST, "points": got, "max": 10}
-        rows.append(row | {"feedback": f"{got}.html"})
-    said = moodle_feedback(entries, rows, record, (roster, None))[0]
-    if not record.imports.files:
-        return said
-    with zipfile.ZipFile(BytesIO(record.imports.files[f"moodle-feedback-{FIRST}.zip"])) as archive:
-        suffix = "_assignsubmission_file/feedback.html"
-        return {name.removesuffix(suffix): int(archive.read(name)) for name in archive.namelist()}
+    own = {who: [(FIRST, got) for other, got in points if other == who] for who, _ in points}
+    roster = roster or roster_of(folder, "Name", *(who.people[0].name for who in own))
+    record, collector, _ = recorded(roster, own, folder, Choices())
+    if not record.write().zips:
+        return collector.notes[0]
+    with zipfile.ZipFile(record.folder / f"moodle-feedback-{FIRST}.zip") as archive:
+        suffix, shown = "_assignsubmission_file/feedback.html", re.compile(rb"<strong>(\d+)<")
+        pages = {name.removesuffix(suffix): archive.read(name) for name in archive.namelist()}
+    return {name: int(shown.search(page)[1]) for name, page in pages.items()}
 
 
 def test_the_zip_has_everyones_best_page_under_their_number(tmp_path):
@@ -85,12 +83,12 @@ def test_a_groups_feedback_has_the_groups_number_unless_that_could_be_a_students
         "8,Ben Ito,,,10,Yes,Team 1",
         "9,Cy Ode,,,10,Yes,Team 2",
     )
-    roster = roster_of(tmp_path, f"{WORKSHEET},Group", *(f"Participant {one}" for one in members))
     points = [(student("Team 1", "6"), 6), (student("Team 2", "7"), 9)]
     assert "without the assignment's worksheet" in feedback(tmp_path, points)
+    roster = roster_of(tmp_path, f"{WORKSHEET},Group", *(f"Participant {one}" for one in members))
     assert "the number of Team 2 is also a participant's" in feedback(tmp_path, points, roster)
-    folders = [(Submitter("Team 1", (Person("Team 1", ("Team 1",)),)), 6)]
-    assert "only Moodle's own download" in feedback(tmp_path, folders, roster)
+    with pytest.raises(DsvizError, match="only Moodle's own download"):
+        participants_in(roster, [Submitter("Team 1", (Person("Team 1", ("Team 1",)),))], None)
     points[1] = (student("Team 2", "5"), 9)
     assert feedback(tmp_path, points, roster) == {"Team 1_6": 6, "Team 2_5": 9}
 

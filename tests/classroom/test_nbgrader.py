@@ -13,7 +13,6 @@ import pytest
 from labtools import ROOT, notebook, released_lab, written
 from nbgrader.api import Gradebook
 
-from dsviz.classroom.many import Settings, grade_folder, local, notebooks
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import read_submission
@@ -98,13 +97,10 @@ def test_from_an_empty_folder_to_exported_marks(tmp_path):
     for path in (course / "autograded").rglob("*.ipynb"):
         assert secret not in path.read_text(encoding="utf-8")
 
-    # The other way gives the same marks; only there dan's counts for the lab that it says it is.
-    with local(1) as executor:
-        root = course / "submitted"
-        rows = grade_folder(notebooks(root), root, course / "graded", executor, Settings(secret))
-    assert {r["student"]: r["points"] for r in rows if r["lab"] == SLUG} == {
-        student: points for student, points in deserved.items() if student != "dan"
-    }
+    # The other way gives the same marks.
+    command(course, "dsviz", "grade", "submitted", "--out", "other")
+    rows = json.loads((course / "other/marks.json").read_bytes())
+    assert {row["student"]: row["points"] for row in rows if row["lab"] == SLUG} == deserved
 
 
 def autograded(tmp_path, slug):
@@ -138,7 +134,7 @@ def test_a_notebook_of_version_1_is_not_graded_and_the_others_are(tmp_path, besi
     graded = course.glob(f"autograded/*/{slug}/*.ipynb")
     assert [path.parent.parent.name for path in graded] == ["bob"]
     said = command(course, "nbgrader", "export", status=1)
-    assert f"ada has no score for {slug}: this submission has not been graded" in said
+    assert f"ada has no score for {slug}: a submission has not been graded" in said
     assert exported(course) == {"ada": "", "bob": "0.0"}
 
 

@@ -7,6 +7,7 @@ from contextlib import contextmanager
 import nbformat
 import pytest
 from classroom import test_nbgrader
+from classroom.terms import worth
 from classroom.test_nbgrader import QUICK, command, exported
 from classroom.test_platforms import NB, SLUG, TWO, ZERO
 from classroom.test_students import put, zipped
@@ -23,15 +24,15 @@ from dsviz.grading.submission import read_submission
 # Stands in for a machine that is too slow to finish a search while the file "slow" exists.
 SLOW_MACHINE = """
 import os
-import dsviz.classroom.nbgrader
+import dsviz.classroom.work
 from dsviz.grading.lab import Mark, Result
 
-def grade(submission):
+def grade(submission, cores):
     is_cut = os.path.exists("slow") and "# busy" in submission.cells["numbers"]
-    mark = Mark("hidden", 3, 3, "passed.", holds=True, _incomplete=is_cut)
+    mark = Mark("hidden", 3, 10, "passed.", holds=True, _incomplete=is_cut)
     return Result(submission.lab.slug, (mark,), ("too slow",) * is_cut)
 
-dsviz.classroom.nbgrader.grade = grade
+dsviz.classroom.work.grade = grade
 """
 BUSY = json.dumps(notebook(SLUG, {"numbers": "pass  # busy"}))
 
@@ -107,12 +108,11 @@ def test_the_reference_solution_is_not_a_students_work(tmp_path):
         f"di/{slug}/{name}": blank,
     })  # fmt: skip
     said = command(course, "nbgrader", "autograde", slug, seconds=1200)
-    assert f"Review ben's grade for {slug} by hand. {REVIEW_NOTE}" in said
+    assert f"Review ben's grade for {slug} by hand. {REVIEW_NOTE.capitalize()}" in said
     assert "# my own try" in graded(course, "ada", slug)
-    assert export(course, status=1) == {"ada": "0.0", "ben": "", "cy": "", "di": "0.0"}
-    for student in ("ben", "cy"):
-        with by_hand(course, student, slug) as submission:
-            submission.flagged = False
+    assert export(course, status=1) == {"ada": "0.0", "ben": "", "cy": "0.0", "di": "0.0"}
+    with by_hand(course, "ben", slug) as submission:
+        submission.flagged = False
     assert export(course) == {"ada": "0.0", "ben": "10.0", "cy": "0.0", "di": "0.0"}
 
 
@@ -127,20 +127,17 @@ def test_nbgrader_warns_flags_and_grades_again(course):
     hand_in(course, ada=BUSY, ben=ZERO)
     (course / "slow").touch()
     said = autograde(course)
-    assert f"WARNING] Review ada's grade for {SLUG} by hand. too slow" in said
+    assert f"WARNING] Review ada's grade for {SLUG} by hand. Too slow" in said
     assert "Review ben" not in said
 
-    page = course / "feedback" / "ada" / SLUG / "page.html"
-    put(page.parent, {page.name: "feedback"})
-    for is_open in (False, True):
-        with by_hand(course, "ada") as submission:
-            submission.flagged = is_open
-        said = autograde(course)
-        assert ("by hand" in said, page.exists()) == (is_open, not is_open)
-        assert export(course, status=int(is_open)) == {
-            "ada": "" if is_open else "3.0",
-            "ben": "3.0",
-        }
+    assert "Grading 1 notebook" in autograde(course)
+    assert export(course, status=1) == {"ada": "", "ben": "3.0"}
+    with by_hand(course, "ada") as submission:
+        submission.flagged = False
+    assert export(course) == {"ada": "3.0", "ben": "3.0"}
+    assert "Grading" not in autograde(course)
+    command(course, "dsviz", "decide", "ada", SLUG, "--withdraw")
+    assert "Review ada's grade" in autograde(course)
 
     (course / "slow").unlink()
     for skipped in (1, 2):
@@ -161,17 +158,25 @@ def test_the_export_is_nbgraders_own_except_for_what_is_not_graded(course):
     command(course, "nbgrader", "export", *plain)
     assert (course / "plain.csv").read_bytes() == (course / "grades.csv").read_bytes()
 
-    hand_in(course, ben=TWO, late=TWO)
+    hand_in(course, ben=worth(1), late=worth(1), copier=TWO)
     said = command(course, "nbgrader", "export", status=1)
-    assert "ben has no score" in said
+    assert "ben has an earlier attempt's score" in said
     assert "late has no score" in said
-    assert exported(course, "raw_score") == {"absent": "0.0", "ada": "2.0", "ben": ""}
+    assert exported(course, "raw_score") == {
+        "absent": "0.0",
+        "ada": "2.0",
+        "ben": "0.0",
+        "copier": "2.0",
+        "late": "",
+    }
     assert export(course, "--student=ada") == {"ada": "2.0"}
 
-    secret = (course / "course.secret").read_bytes()
-    said = command(course, "nbgrader", "export", "--to=course.secret", status=1)
-    assert "not an earlier export" in said
-    assert (course / "course.secret").read_bytes() == secret
+    edited = (course / "grades.csv").read_text("utf-8").replace("2.0", "9.0")
+    (course / "grades.csv").write_text(edited, "utf-8")
+    for name in ("course.secret", "grades.csv"):
+        before = (course / name).read_bytes()
+        said = command(course, "nbgrader", "export", f"--to={name}", status=1)
+        assert ("dsviz did not write it" in said, (course / name).read_bytes()) == (True, before)
 
 
 def test_points_that_were_set_by_hand_stay_and_reach_the_feedback(course):
@@ -185,13 +190,32 @@ def test_points_that_were_set_by_hand_stay_and_reach_the_feedback(course):
     hand_in(course, ada=TWO)
     assert "ada keeps the points that you set by hand" in autograde(course)
     assert export(course) == {"ada": "7.0"}
+    with by_hand(course, "ada") as submission:
+        next(one for one in submission.grades if one.name == "check-all").manual_score = None
+    assert export(course) == {"ada": "2.0"}
+    command(course, "dsviz", "decide", "ada", SLUG, "--points", "9")
+    command(course, "nbgrader", "generate_feedback", SLUG)
+    assert "9.0 / 10.0" in (course / "feedback/ada" / SLUG / f"{SLUG}.html").read_text("utf-8")
+    assert export(course) == {"ada": "9.0"}
+
+
+def test_a_tas_manual_scores_survive_a_merge(course):
+    hand_in(course, ada=TWO)
+    autograde(course)
+    laptop = shutil.copytree(course, course.with_name("ta"))
+    with by_hand(laptop, "ada") as submission:
+        next(one for one in submission.grades if one.name == "check-all").manual_score = 5
+    assert export(laptop) == {"ada": "7.0"}
+    command(course, "dsviz", "grade", "../ta/graded")
+    assert export(course) == {"ada": "7.0"}
 
 
 def test_a_due_date_and_a_penalty_apply_to_what_is_already_graded(course):
     hand_in(course, ada=TWO, ben=TWO)
-    put(course, {f"submitted/ada/{SLUG}/timestamp.txt": "2027-10-15 10:00:00 UTC"})
+    for student, day in (("ada", 15), ("ben", 14)):
+        put(course, {f"submitted/{student}/{SLUG}/timestamp.txt": f"2026-10-{day} 10:00:00 UTC"})
     autograde(course)
-    command(course, "nbgrader", "db", "assignment", "add", SLUG, "--duedate=2027-10-14 23:59 UTC")
+    command(course, "nbgrader", "db", "assignment", "add", SLUG, "--duedate=2026-10-14 23:59 UTC")
     configure(course, 'c.AssignLatePenalties.plugin_class = "late.Rule"')
     for penalty, score in (("1", "1.0"), ("0.5", "1.5")):
         rule = f"def late_submission_penalty(self, *_): return {penalty}"

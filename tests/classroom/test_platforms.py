@@ -52,6 +52,12 @@ def table(path):
         return list(csv.reader(file))
 
 
+def overview(path="graded/grades.csv"):
+    """Return the headings and the students' lines of grades.csv, with only the labs' columns."""
+    head, _, *lines = table(path)
+    return [[line[0], *line[4:-2]] for line in (head, *lines)]
+
+
 @pytest.fixture
 def graded(tmp_path, monkeypatch, capsys):
     """Runs `dsviz grade` in a folder with these files; returns the status and what it printed."""
@@ -177,7 +183,7 @@ def test_damaged_gradescope_metadata_is_named(tmp_path):
 
 def test_each_member_of_a_gradescope_group_gets_the_grade(graded, tmp_path):
     assert graded({"g.zip": zipped(GRADESCOPE)}, "g.zip")[0] == 0
-    assert table(tmp_path / "graded/grades.csv")[1:] == [
+    assert overview()[1:] == [
         ["Ada Byron (00417)", "2"], ["Ben Ito (00418)", "0"], ["Li Wei (li@example.edu)", "0"],
     ]  # fmt: skip
     results = sorted((tmp_path / "graded/gradescope").glob("*/results.json"))
@@ -189,13 +195,13 @@ def test_a_folder_in_a_zip_can_be_graded(graded, tmp_path):
     assert graded(files, "c.zip")[0] == 2
     assert not (tmp_path / "graded").exists()
     assert graded(files, "c.zip/fall")[0] == 0
-    assert table(tmp_path / "graded/grades.csv")[1:] == [["ada", "2"], ["ben", "0"]]
+    assert overview()[1:] == [["ada", "2"], ["ben", "0"]]
 
 
 def test_the_best_attempt_counts(graded, tmp_path):
     files = {f"in/Lab 3_abyron_{WHEN}_{NB}": TWO, f"in/Lab 3_abyron_{WHEN[:-1]}9_{NB}": ZERO}
     assert graded(files, "in")[0] == 0
-    assert table(tmp_path / "graded/grades.csv") == [["student", SLUG], ["abyron", "2"]]
+    assert overview() == [["student", SLUG], ["abyron", "2"]]
 
 
 def test_late_work_is_flagged(graded, tmp_path):
@@ -219,7 +225,7 @@ def test_two_moodle_assignments_give_one_line_per_student(graded, tmp_path):
         "10.zip": zipped({"Ada Byron_6120_assignsubmission_file/10-cqrs.ipynb": OTHER}),
     }  # fmt: skip
     assert graded(files, "03.zip", "10.zip")[0] == 0
-    assert table(tmp_path / "graded/grades.csv")[1:] == [
+    assert overview()[1:] == [
         ["Ada Byron", "2", "0"],
         ["Li Wei_5502_assignsubmission_file", "2", ""],
         ["Li Wei_5503_assignsubmission_file", "0", ""],
@@ -229,7 +235,7 @@ def test_two_moodle_assignments_give_one_line_per_student(graded, tmp_path):
 def test_namesakes_in_two_sections_get_two_lines_and_two_pages(graded, tmp_path):
     status, said = graded({f"a/liwei/{NB}": TWO, f"b/liwei/{NB}": ZERO}, "a", "b")
     assert (status, "kept apart: a/liwei, b/liwei" in said) == (0, True)
-    assert table(tmp_path / "graded/grades.csv")[1:] == [["a/liwei", "2"], ["b/liwei", "0"]]
+    assert overview()[1:] == [["a/liwei", "2"], ["b/liwei", "0"]]
     assert len(list((tmp_path / "graded/feedback").iterdir())) == 2
 
 
@@ -238,7 +244,7 @@ def test_a_stray_notebook_beside_the_lab_is_only_noted(graded):
     status, said = graded({f"in/ben/{NB}": TWO, "in/ben/Untitled.ipynb": empty}, "in")
     assert status == 0
     assert "ignored Untitled.ipynb" in said
-    assert "Not graded yet" not in said
+    assert "Not graded" not in said
 
 
 def test_the_roster_is_filled_in_and_an_unknown_student_fails_the_run(graded, tmp_path):
@@ -247,7 +253,7 @@ def test_the_roster_is_filled_in_and_an_unknown_student_fails_the_run(graded, tm
     assert status == 1
     assert "No matching submission: Ben (00418)." in said
     assert "zoe: not in the roster" in said
-    written = (tmp_path / "graded/gradebook.csv").read_text("utf-8-sig").splitlines()
+    written = (tmp_path / "graded" / f"gradebook-r-{SLUG}.csv").read_text("utf-8-sig").splitlines()
     assert written == [f"Name;ID;{SLUG}", "Ada;00417;2"]
 
 
@@ -302,7 +308,7 @@ def test_code_for_a_newer_python_gets_no_grade_and_both_versions_are_named(code,
     assert status == 1
     assert "written with Python 3.99" in said
     assert "grader's Python {}.{}".format(*sys.version_info) in said
-    assert table(tmp_path / "graded/grades.csv")[1:] == [["ada", ""], ["ben", "0"]]
+    assert overview()[1:] == [["ada", ""], ["ben", "0"]]
 
 
 def test_an_ordinary_mistake_on_a_newer_python_is_graded(tmp_path):

@@ -11,7 +11,7 @@ from dsviz.classroom.work import Task
 from dsviz.grading.lab import lab_named
 
 SLUG = "00-your-first-node"
-TASK = Task("ada", "ada.ipynb", SLUG, solution(lab_named(SLUG)).cells, (), thorough=True)
+TASK = Task(SLUG, solution(lab_named(SLUG)).cells, (), thorough=True)
 
 
 def test_the_estimate_comes_before_the_first_result(capsys):

@@ -5,15 +5,15 @@ from concurrent.futures import Executor
 from types import SimpleNamespace
 
 import pytest
-from classroom.test_classroom import AtOnce
+from class_grading import AtOnce
 from classroom.test_students import put
 from labtools import notebook
 from marked import solution
 from markupsafe import escape
 
 from dsviz.classroom._question_sheets import _new_rules_first, write_sheets
-from dsviz.classroom._record import Record
-from dsviz.classroom.many import Settings
+from dsviz.classroom._record.grading import Grader
+from dsviz.classroom._record.record import Record
 from dsviz.commands.cli import main
 from dsviz.grading.lab import lab_named
 
@@ -72,19 +72,19 @@ def test_the_code_runs_only_in_the_sandbox_and_stays_text(graded):
         assert HOSTILE not in page
 
 
-def rows_of(graded):
-    return [one.row for one in Record(graded / "out").results]
+def written_again(graded, out, executor, secret):
+    record = Record(graded / "out", None, graded)
+    standings = record.standings().by_pair.values()
+    return write_sheets(standings, record.store, out, executor, Grader(secret))
 
 
 def test_a_second_run_makes_nothing_anew_and_names_who_has_no_sheet(graded):
-    said = write_sheets(
-        rows_of(graded), graded / "in", graded / "out", Executor(), Settings(SECRET, True)
-    )
+    said = written_again(graded, graded / "out", Executor(), SECRET)
     assert [line.partition(":")[0] for line in said[1:]] == [f"No questions for ben ({SLUG})"]
 
 
 def test_another_secret_chooses_other_changes(graded, tmp_path):
-    write_sheets(rows_of(graded), graded / "in", tmp_path / "out", AtOnce(), Settings("x" * 20))
+    written_again(graded, tmp_path / "out", AtOnce(), "x" * 20)
     assert only(tmp_path, "sheets/*.html") != only(graded, "sheets/*.html")
 
 

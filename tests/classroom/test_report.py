@@ -4,15 +4,14 @@ import json
 import re
 
 import pytest
-from classroom.test_classroom import AtOnce
+from class_grading import AtOnce, grade_folder
 from classroom.test_students import put
 from labtools import answers, notebook
 from marked import solution
 
 from dsviz.classroom.feedback import page as feedback_page
-from dsviz.classroom.many import grade_folder, notebooks
-from dsviz.classroom.report import class_pages, rule_texts
-from dsviz.classroom.similarity import similar
+from dsviz.classroom.report import rule_texts
+from dsviz.classroom.similarity import fingerprints, similar
 from dsviz.draw.export import PLAYER_STYLES
 from dsviz.grading.lab import Result, all_labs, lab_named
 
@@ -37,8 +36,8 @@ def page(tmp_path_factory):
     wrong[cell] += f"\n# </pre></script>{HOSTILE}\n"
     work = {HOSTILE: json.dumps(notebook(SLUG, wrong)), "ben": json.dumps(notebook(SLUG, {}))}
     put(root, {f"{who}/{SLUG}.ipynb": text for who, text in (work | {"cleo": "oops"}).items()})
-    rows = grade_folder(notebooks(root), root, out, AtOnce())
-    return rows, *(html.decode() for html in class_pages(rows, out).values())
+    rows = grade_folder(root, out, AtOnce())
+    return rows, *((out / name).read_text("utf-8") for name in ("report.html", "lecture.html"))
 
 
 def test_the_scores_are_counted(page):
@@ -74,7 +73,7 @@ def test_students_are_named_only_in_the_closed_part_and_their_text_stays_text(pa
 def test_the_page_for_the_lecture_has_the_runs_but_no_name_and_no_code(page):
     rows, report, lecture = page
     assert lecture.count('<script type="application/json">') == report.count("broken by 1 of 3") > 0
-    for private in ("onerror", "def on_", "Similar", rows[0]["name"], "cleo"):
+    for private in ("onerror", "def on_", "Similar", rows[0]["feedback"], "cleo"):
         assert private not in lecture
     assert "def on_" in report
 
@@ -95,11 +94,11 @@ def test_a_run_that_quotes_its_author_is_not_played_in_the_lecture(line, has_pla
         f"    def on_start(self):\n        super().on_start()\n        {line}\n"
     )
     root = put(tmp_path / "in", {f"Zebulon Quaye/{SLUG}.ipynb": json.dumps(notebook(SLUG, cells))})
-    rows = grade_folder(notebooks(root), root, tmp_path, AtOnce())
-    lecture = class_pages(rows, tmp_path)["lecture.html"].decode()
+    rows = grade_folder(root, out := tmp_path / "out", AtOnce())
+    lecture = (out / "lecture.html").read_text("utf-8")
     assert (
         "zebulon"
-        in (tmp_path / rows[0]["feedback"]).read_text("utf-8").partition('id="runs"')[2].lower()
+        in (out / rows[0]["feedback"]).read_text("utf-8").partition('id="runs"')[2].lower()
     )
     assert "zebulon" not in lecture.lower()
     assert ("broken by 1 of 1" in lecture, 'application/json">' in lecture) == (True, has_player)
@@ -121,5 +120,6 @@ def test_a_disguised_copy_is_found_and_untouched_labs_are_not():
         "dan": code_of(blank),
         "eve": code_of(blank),
     }
-    groups = [(group.students, group.reference) for group in similar(SLUG, code)]
+    prints = {who: fingerprints(cells) for who, cells in code.items()}
+    groups = [(group.students, group.reference) for group in similar(SLUG, prints)]
     assert sorted(groups) == [(["ada", "ben"], False), (["cleo"], True)]

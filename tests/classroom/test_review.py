@@ -1,17 +1,15 @@
 """A request for review reaches the instructor, and a grade is repeated until it is reviewed."""
 
-import csv
 import json
 
 import pytest
-from classroom.test_classroom import AtOnce, recorded
-from classroom.test_platforms import NB, SLUG, ZERO
+from class_grading import AtOnce, grade_folder
+from classroom.test_platforms import NB, SLUG, ZERO, overview, table
 from classroom.test_students import put
 from labtools import notebook
 
 from dsviz.classroom import work
-from dsviz.classroom.many import Settings, grade_folder, notebooks
-from dsviz.classroom.outputs import best_grades, tables_of
+from dsviz.commands.cli import main
 from dsviz.grading.lab import Mark, Result
 
 BUSY = json.dumps(notebook(SLUG, {"numbers": "pass  # busy"}))
@@ -19,48 +17,53 @@ BUSY = json.dumps(notebook(SLUG, {"numbers": "pass  # busy"}))
 
 @pytest.fixture
 def graded(tmp_path, monkeypatch):
-    """Return what grades a class. It returns the rows, and whether each new grade was thorough."""
+    """Return what grades a class on a slow or a fast machine, and says how many it graded."""
     root = tmp_path / "class"
     put(root, {f"ada&co/{NB}": ZERO, "ada&co/second.ipynb": BUSY, f"ben/{NB}": ZERO})
 
-    def run(is_slow=True, reviewed=()):
-        made = []
-
+    def run(is_slow=True, others=8):
         def grade(submission, cores):
-            made.append(submission.lab._thorough)
-            is_cut = is_slow and "# busy" in submission.cells["numbers"]
-            mark = Mark("hidden", 10 - is_cut, 10, "passed.", holds=True, _incomplete=is_cut)
-            return Result(SLUG, (mark,), ("too slow",) * is_cut)
+            is_busy = "# busy" in submission.cells["numbers"]
+            is_cut = is_slow and is_busy
+            mark = Mark("hidden", 9 if is_busy else others, 10, ".", holds=True, _incomplete=is_cut)
+            return Result(SLUG, (mark,), ("too slow",) if is_cut else ())
 
         monkeypatch.setattr(work, "grade", grade)
-        settings = Settings(thorough=True, reviewed={row["key"]: row for row in reviewed})
-        return grade_folder(notebooks(root), root, tmp_path, AtOnce(), settings), made
+        grade_folder(root, tmp_path / "graded", executor := AtOnce())
+        return len(executor.done)
 
     return run
 
 
-def test_the_grade_is_repeated_until_it_is_complete_or_reviewed(graded):
-    rows = graded()[0]
-    assert graded()[1] == [True]
-    assert graded(reviewed=rows[1:2])[1] == []
-    assert graded(is_slow=False)[1] == [True]
-    assert graded()[1] == []
+def test_the_grade_is_repeated_until_it_is_complete(graded):
+    assert (graded(), graded(), overview()[1]) == (2, 1, ["ada&co", "8"])
+    assert (graded(is_slow=False), graded(), overview()[1]) == (1, 0, ["ada&co", "9"])
 
 
-def test_a_review_is_open_unless_another_notebook_has_every_point(graded):
-    full, cut, _ = graded()[0]
-    for others, is_open in (([], True), ([full | {"points": 9}], True), ([full], False)):
-        assert best_grades([cut, *others])["ada&co", SLUG].needs_review == is_open
+@pytest.mark.parametrize(("option", "points"), [("--accept", "9"), ("--keep", "8")])
+def test_the_grade_is_not_repeated_once_it_is_reviewed(graded, option, points):
+    graded()
+    assert main(["decide", "ada&co", SLUG, option]) == 0
+    assert (graded(), overview()[1]) == (0, ["ada&co", points])
+
+
+@pytest.mark.parametrize(("others", "is_open"), [(9, True), (10, False)])
+def test_a_review_is_open_unless_another_notebook_has_every_point(graded, others, is_open):
+    graded(others=others)
+    assert table("graded/grades.csv")[2][-1] == (SLUG if is_open else "")
 
 
 def test_the_table_and_the_report_name_the_notebook_and_the_lecture_does_not(graded, tmp_path):
-    rows = graded()[0]
-    files = {name: text.decode() for name, text in tables_of(recorded(rows), tmp_path).items()}
-    lines = csv.reader(files["marks.csv"].splitlines())
-    assert [line[-1] for line in lines] == ["needs_review", "", "review", ""]
-    private = files["report.html"].partition("private review")[2].partition("</details>")[0]
-    assert "ada&" not in files["lecture.html"]
+    def read(name):
+        return (tmp_path / "graded" / name).read_text("utf-8")
+
+    graded()
+    [flagged] = (line for line in table("graded/marks.csv")[1:] if line[-1])
+    assert (flagged[-4], flagged[-1]) == ("ada&co/second.ipynb", "review")
+    private = read("report.html").partition("private review")[2].partition("</details>")[0]
+    assert "ada&" not in read("lecture.html")
     assert ">ben<" not in private
-    for text in ("Review 1 grade by hand", "ada&amp;co", "too slow", rows[1]["feedback"]):
+    for text in ("Review 1 grade by hand", "ada&amp;co", "Too slow", flagged[-3]):
         assert text in private
-    assert b"private review" not in tables_of(recorded(graded(False)[0]), tmp_path)["report.html"]
+    graded(is_slow=False)
+    assert "private review" not in read("report.html")

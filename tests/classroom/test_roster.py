@@ -3,7 +3,7 @@
 import csv
 
 import pytest
-from classroom.importing import fill
+from classroom.importing import fill, import_file
 
 from dsviz.classroom import platforms, spreadsheet
 from dsviz.classroom.platforms import Person, Submitter
@@ -84,7 +84,7 @@ def test_a_platform_gets_a_new_column_only_on_request(filled, tmp_path):
     with pytest.raises(DsvizError, match=r"Choose one with --column.*Lab 3"):
         filled(CANVAS, {folder("abyron"): {"10-cqrs": 9}})
     _, said, _ = filled(CANVAS, {folder("abyron"): {"10-cqrs": 9}}, "10-cqrs")
-    lines = (tmp_path / "gradebook.csv").read_text("utf-8").splitlines()
+    lines = (import_file(tmp_path)).read_text("utf-8").splitlines()
     assert [line.rpartition(",")[2] for line in lines] == ["10-cqrs", "10", "9"]
     assert "in the new column '10-cqrs'" in said
 
@@ -186,10 +186,9 @@ def test_namesakes_get_no_grade_on_a_guess(filled):
 
 
 def test_two_submitters_for_one_row_get_no_grade_on_a_guess(filled):
-    sections = {Submitter(f"{s}/wli", (Person("wli", ("wli",)),)): 8 for s in "ab"}
-    rows, said, complete = filled(CANVAS, sections)
+    rows, said, complete = filled(CANVAS, {folder("wli"): 8, folder("88003"): 3})
     assert (rows[4][6], complete) == ("", False)
-    assert "a/wli and b/wli: each matches Li, Wei (88003)" in said
+    assert "88003 and wli are each taken for Li, Wei" in said
 
 
 def test_a_namesake_with_another_email_address_is_someone_else(filled):
@@ -199,9 +198,7 @@ def test_a_namesake_with_another_email_address_is_someone_else(filled):
 
 def test_a_name_never_becomes_a_formula(filled, tmp_path):
     filled("name,id\n=cmd|'/c calc'!A1,7\n", {folder("7"): 8})
-    assert (tmp_path / "gradebook.csv").read_text("utf-8").splitlines()[
-        1
-    ] == "'=cmd|'/c calc'!A1,7,8"
+    assert (import_file(tmp_path)).read_text("utf-8").splitlines()[1] == "'=cmd|'/c calc'!A1,7,8"
 
 
 REFUSED = {

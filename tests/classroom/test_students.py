@@ -2,6 +2,7 @@
 
 import io
 import json
+import re
 import struct
 import time
 from pathlib import Path
@@ -14,9 +15,8 @@ from labtools import notebook
 from dsviz.classroom import packed, students
 from dsviz.classroom.course import secret_in
 from dsviz.classroom.handed_in import by_names_of_labs
-from dsviz.classroom.many import Settings, notebooks, task_of
-from dsviz.classroom.students import standing_for, submission_at
-from dsviz.classroom.work import Task
+from dsviz.classroom.layout import entry_of
+from dsviz.classroom.students import notebooks_in, submission_at, submissions
 from dsviz.commands._grade_class import Options, grade_class
 from dsviz.errors import DsvizError
 
@@ -44,10 +44,10 @@ def put(root: Path, files: dict[str, str | bytes]) -> Path:
 def taken(root: Path) -> dict[str, str]:
     """Return what comes of each student: the lab that will be graded, or why there is no mark."""
     found: dict[str, str] = {}
-    for student, path in notebooks(root):
-        task, _ = task_of(student, path, root, Settings())
-        assert student not in found
-        found[student] = task.lab if isinstance(task, Task) else task["reason"]
+    for submitter, path in submissions(root):
+        entry = entry_of(submitter, path, root)
+        assert submitter.label not in found
+        found[submitter.label] = entry.problem or entry.lab
     return found
 
 
@@ -117,18 +117,18 @@ def test_who_has_no_mark_is_named_and_the_status_says_so(tmp_path, capsys):
     put(tmp_path / "in", {"bo/essay.pdf": "%PDF", f"cleo/{SLUG}.zip": b"PK\x03\x04 cut off"})
     assert grade_class([tmp_path / "in"], Options(tmp_path / "out", jobs=1)) == 1
     said = capsys.readouterr().out
-    assert "Not graded yet: ada, bo, cleo." in said
+    assert re.findall(r"Not graded: (\w+)", said) == ["ada", "bo", "cleo"]
     assert "ada is an empty folder" in said
     assert "essay.pdf is not a notebook" in said
     assert "is truncated; ask the student to resubmit it" in said
     grades = (tmp_path / "out" / "grades.csv").read_text().splitlines()
-    assert grades == ["student", "ada", "bo", "cleo"]
+    assert [line.partition(",")[0] for line in grades[2:]] == ["ada", "bo", "cleo"]
 
 
 def test_with_one_lab_wanted_who_has_only_others_is_named(tmp_path, capsys):
     put(tmp_path, {"in/ada/18-write-ahead-log/18-write-ahead-log.ipynb": "{}", "in/bo/a.pdf": "x"})
     assert grade_class([tmp_path / "in"], Options(tmp_path / "out", jobs=1, lab=SLUG)) == 1
-    assert "Not graded yet: bo, ada." in capsys.readouterr().out
+    assert re.findall(r"Not graded: (\w+)", capsys.readouterr().out) == ["ada", "bo"]
 
 
 # Zips that are no friends ----------------------------------------------------------------------
@@ -139,7 +139,7 @@ def test_no_name_in_a_zip_leads_out_of_it(tmp_path):
     put(tmp_path / "in", {"ada.zip": zipped(dict.fromkeys(names, WORK))})
     before = sorted(tmp_path.rglob("*"))
     found = [
-        path.relative_to(tmp_path / "in" / "ada.zip") for _, path in notebooks(tmp_path / "in")
+        path.relative_to(tmp_path / "in" / "ada.zip") for _, path in submissions(tmp_path / "in")
     ]
     assert [str(path) for path in found] == [
         f"{SLUG}.ipynb",
@@ -229,7 +229,7 @@ def test_nbgrader_takes_a_notebook_of_any_name(tmp_path, name):
     )
     by_names_of_labs(autograde)
     assert autograde.assignments == {str(folder): [str(folder / f"{SLUG}.ipynb")]}
-    [found] = standing_for(folder / f"{SLUG}.ipynb")
+    [found] = notebooks_in(folder)
     assert submission_at(found).cells["store"] == "x = 1"
 
 

@@ -3,7 +3,6 @@
 import json
 import os
 import resource
-import shutil
 import subprocess
 import sys
 import zipfile
@@ -11,21 +10,22 @@ from pathlib import Path
 
 import pytest
 from classroom.importing import import_into
+from classroom.terms import worth
 from classroom.test_gradebooks import FILE, canvas, column, saved, worksheet
 from classroom.test_platforms import NB, OTHER, SLUG, TWO, ZERO, table
+from classroom.test_platforms import overview as all_lines
 from classroom.test_students import put, zipped
 from labtools import ROOT, notebook
 
-from dsviz.classroom import _record
 from dsviz.commands import _grade_class
 from dsviz.commands.cli import main
 from dsviz.grading.lab import lab_named
-from dsviz.grading.variant import variant
 
 MIRA, JONAS, EMI = (
     f"{one}_{NB}" for one in ("okaformira_4101_1", "lindjonas_4102_2", "satoemi_4103_3")
 )
 HEADING = "Lab 3 (7)"
+IMPORT, SECOND_IMPORT = (f"canvas-A-{SLUG}{number}.csv" for number in ("", "-2"))
 FIRST = "00-your-first-node"
 REFERENCE = (ROOT / "solutions" / FIRST / f"{FIRST}.ipynb").read_bytes()
 BLANK = (ROOT / "labs" / FIRST / f"{FIRST}.ipynb").read_bytes()
@@ -50,7 +50,7 @@ def platform():
     class Platform:
         rows = canvas((HEADING, "20.00", ""))
 
-        def upload(self, name="gradebook.csv"):
+        def upload(self, name=IMPORT):
             head, *lines = table(Path("graded", name))
             import_into(self.rows, head, lines, {len(head) - 1})
             self.export()
@@ -67,7 +67,8 @@ def platform():
 
 
 def overview():
-    return table("graded/grades.csv")
+    """Return the lines of those who have handed something in."""
+    return [line for line in all_lines() if not line[0].endswith(")")]
 
 
 def marks():
@@ -104,29 +105,29 @@ def test_one_notebook_in_a_course_folder_gets_the_grade_of_its_class(grade):
 def test_a_preview_says_so_and_has_nothing_to_import(grade):
     status, said = grade({f"in/{MIRA}": TWO}, "in", "--roster", "roster.csv", "--quick")
     assert (status, "only a preview" in said) == (0, True)
-    assert table("graded/preview/grades.csv")[1] == ["okaformira_4101", "2"]
-    assert not [*Path("graded").rglob("gradebook*"), *Path("graded").glob("*.csv")]
+    assert all_lines("graded/preview/grades.csv")[-1] == ["okaformira_4101", "2"]
+    assert not [*Path("graded").rglob("canvas*"), *Path("graded").rglob("facts")]
     assert grade({}, "in", "--roster", "roster.csv")[0] == 0
-    assert (marks()[0]["thorough"], students_in("gradebook.csv")) == (True, ["4101"])
+    assert (marks()[0]["thorough"], students_in(IMPORT)) == (True, ["4101"])
 
 
 def test_the_secret_is_created_once_and_then_used(grade, monkeypatch):
-    seeds, real = [], _grade_class.grade_folder
+    seeds, real = [], _grade_class.run
 
-    def spy(work, base, out, executor, settings, told):
-        seeds.append(variant(lab_named(SLUG), settings.secret).hidden_seeds)
-        return real(work, base, out, executor, settings, told)
+    def spy(tasks, executor):
+        seeds.extend(task.seeds for task in tasks)
+        return real(tasks, executor)
 
-    monkeypatch.setattr(_grade_class, "grade_folder", spy)
+    monkeypatch.setattr(_grade_class, "run", spy)
     planted = {
         f"a/ada/{NB}": ZERO,
         "a/ada/course.secret": "x" * 20,
         "b/ben/course.secret": "x" * 20,
     }
     assert "Created " in grade(planted, "a")[1]
-    said = grade({f"b/ben/{NB}": ZERO}, "b")[1]
+    said = grade({f"b/ben/{NB}": TWO}, "b")[1]
     assert ("Created " in said, str(Path("course.secret").absolute()) in said) == (False, True)
-    grade({}, "b", "--secret", "a/ada/course.secret")
+    grade({f"b/ben/{NB}": worth(1)}, "b", "--secret", "a/ada/course.secret")
     assert lab_named(SLUG).hidden_seeds != seeds[0] == seeds[1] != seeds[2]
 
 
@@ -149,23 +150,24 @@ def test_our_solution_never_counts_over_the_students_own_notebook(grade):
 
 
 def test_our_solution_alone_needs_a_review_which_a_grade_in_the_roster_closes(grade):
+    name = f"canvas-A-{FIRST}.csv"
     roster = canvas((f"{FIRST} (7)", "20.00", ""))
     saved("roster.csv", roster)
     edited = REFERENCE.replace(b"self.reply(", b"self.reply( ")
     files = {"in/okaformira_4101_1_a.ipynb": REFERENCE, "in/lindjonas_4102_2_a.ipynb": edited}
     status, said = grade(files, "in", "--roster", "roster.csv")
-    assert (status, f"by hand: okaformira_4101 ({FIRST})." in said) == (1, True)
+    assert (status, f"Review okaformira_4101 ({FIRST}): " in said) == (1, True)
     assert "unchanged copy of the reference solution" in said
-    assert students_in("gradebook.csv") == ["4102"]
+    assert students_in(name) == ["4102"]
     assert overview()[1:] == [["lindjonas_4102", "10"], ["okaformira_4101", ""]]
 
     roster[2][-1] = "5.00"
     saved("new.csv", roster)
     for export in ("new.csv", "roster.csv"):  # an older export does not reopen it
         status, said = grade({}, "in", "--roster", export)
-        assert (status, "by hand" in said) == (0, False)
-        assert [path.name for path in Path("graded").glob("gradebook*")] == ["gradebook.csv"]
-        assert students_in("gradebook.csv") == ["4102"]
+        assert (status, "Review" in said) == (0, False)
+        assert [path.name for path in Path("graded").glob("canvas*.csv")] == [name]
+        assert students_in(name) == ["4102"]
         assert overview()[2] == ["okaformira_4101", "2.5"]
 
 
@@ -202,13 +204,13 @@ def test_a_grade_that_was_raised_by_hand_survives_a_late_student(
     platform.rows[3][-1] = "12.00"
     saved("roster.csv", platform.rows if is_exported_again else canvas((HEADING, "20.00", "")))
     status, said = grade({f"in/{EMI}": TWO}, *WEEK)
-    assert (status, f"import: graded/gradebook-{SLUG}.csv" in said) == (0, True)
+    assert (status, f"import: graded/{SECOND_IMPORT}" in said) == (0, True)
     assert ("Lind, Jonas (4102) keeps 12.00 instead of 0" in said) == is_exported_again
-    platform.upload(f"gradebook-{SLUG}.csv")
+    platform.upload(SECOND_IMPORT)
     assert platform.grades == ["4", "12.00", "4", ""]
     if is_exported_again:  # then even the first file undoes nothing
         platform.upload()
-        assert platform.grades == ["4", "12.00", "4", ""]
+        assert platform.grades == ["4", "12", "4", ""]
 
 
 def test_only_overwrite_replaces_a_grade_that_was_set_by_hand(grade, platform):
@@ -234,41 +236,65 @@ def test_a_resubmission_replaces_the_grade_that_this_folder_gave(grade, platform
         True,
         True,
     )
-    for name in (f"gradebook-{SLUG}.csv", "gradebook.csv"):
+    for name in (SECOND_IMPORT, IMPORT):
         platform.upload(name)
         assert platform.grades == ["4", "0", "", ""]
     assert overview()[1:] == [["lindjonas_4102", "0"], ["okaformira_4101", "2"]]
-    assert len(list(Path("graded/feedback").iterdir())) == 2
+    assert len(list(Path("graded/feedback").iterdir())) == 3
+
+
+def test_neither_a_blank_copy_nor_an_older_download_lowers_a_grade(grade, platform):
+    grade({f"old/{MIRA}": worth(1), f"in/{MIRA}": TWO}, *WEEK)
+    page = Path("graded", marks()[0]["feedback"])
+    platform.upload()
+    week = {f"next/{who}_10-cqrs.ipynb": OTHER for who in ("okaformira_4101_7", "lindjonas_4102_8")}
+    assert grade(week | {f"next/okaformira_4101_9_{NB}": ZERO}, "next")[0] == 0
+    status, said = grade({}, "old", *WEEK[1:])
+    assert (status, "[another attempt's 2 counts]" in said, "no new grade" in said) == (
+        0,
+        True,
+        True,
+    )
+    assert (overview()[2][:2], page.exists()) == (["okaformira_4101", "2"], True)
+
+
+def test_a_grade_that_is_changed_on_the_platform_later_reaches_the_tables(grade, platform):
+    grade({f"in/{MIRA}": TWO}, *WEEK)
+    for cell, points in (("12", "6"), ("14", "7")):
+        platform.rows[2][-1] = cell
+        platform.export()
+        assert "no new grade" in grade({}, *WEEK[1:])[1]
+        assert overview()[1] == ["okaformira_4101", points]
 
 
 @pytest.mark.usefixtures("platform")
 def test_a_file_to_import_stays_until_one_for_the_same_students_replaces_it(grade):
     grade({f"in/{MIRA}": ZERO}, *WEEK)
-    assert "1 grade of an earlier run, in gradebook.csv" in grade({}, *WEEK)[1]
+    assert f"1 grade of an earlier run, in {IMPORT}" in grade({}, *WEEK)[1]
     grade({f"in/{MIRA}": TWO, f"in/{JONAS}": TWO}, *WEEK)
-    assert [path.name for path in Path("graded").glob("gradebook*")] == ["gradebook.csv"]
-    assert [row[-1] for row in table("graded/gradebook.csv")[2:]] == ["4", "4"]
-    Path("graded/gradebook.csv").unlink()
+    assert [path.name for path in Path("graded").glob("canvas*.csv")] == [IMPORT]
+    assert [row[-1] for row in table(f"graded/{IMPORT}")[2:]] == ["4", "4"]
+    Path(f"graded/{IMPORT}").unlink()
     grade({}, *WEEK)
-    assert students_in("gradebook.csv") == ["4101", "4102"]
+    assert students_in(IMPORT) == ["4102", "4101"]
 
 
 def test_each_section_keeps_its_worksheet_and_its_feedback(grade):
     for section, first in (("a", 6101), ("b", 7101)):
-        saved(f"{section}.csv", worksheet(ids=range(first, first + 4)))
+        saved(f"{section}.csv", worksheet(ids=range(first, first + 4))[:2])
         files = {f"{section}/Mira Okafor_{first}{FILE}/{NB}": TWO}
         assert grade(files, section, "--roster", f"{section}.csv")[0] == 0
-    sheets = ("gradebook.csv", f"gradebook-{SLUG}.csv")
+    sheets = (f"moodle-{section}-{SLUG}.csv" for section in "ab")
     assert [table(Path("graded", one))[1][0][-4:] for one in sheets] == ["6101", "7101"]
     zips = (f"graded/moodle-feedback-{SLUG}{number}.zip" for number in ("", "-2"))
     assert [zipfile.ZipFile(one).namelist()[0][12:16] for one in zips] == ["6101", "7101"]
-    assert len(overview()) == 3
+    assert len(all_lines()) == 3
 
 
 def test_a_run_only_adds_to_the_record(grade):
     grade({"week3/ada.ipynb": TWO}, "week3")
     grade({"week9/ada.ipynb": OTHER}, "week9")
-    results = {path: path.stat().st_mtime_ns for path in Path("graded/results").iterdir()}
+    results = {path: path.stat().st_mtime_ns for path in Path("graded/facts/results").iterdir()}
     assert grade({"late/ben.ipynb": ZERO}, "week3", "late")[0] == 0
     assert {path: path.stat().st_mtime_ns for path in results} == results
     assert overview() == [["student", SLUG, "10-cqrs"], ["ada", "2", "0"], ["ben", "0", ""]]
@@ -279,8 +305,8 @@ def test_a_run_only_adds_to_the_record(grade):
 def test_a_namesake_in_a_later_section_replaces_nobody(grade):
     grade({f"a/liwei/{NB}": TWO}, "a")
     for _ in range(2):
-        assert "kept apart: b/liwei" in grade({f"b/liwei/{NB}": ZERO}, "b")[1]
-        assert overview()[1:] == [["b/liwei", "0"], ["liwei", "2"]]
+        assert "kept apart: a/liwei, b/liwei" in grade({f"b/liwei/{NB}": ZERO}, "b")[1]
+        assert overview()[1:] == [["a/liwei", "2"], ["b/liwei", "0"]]
 
 
 def test_a_roster_tells_a_resubmission_from_a_namesake(grade):
@@ -288,8 +314,8 @@ def test_a_roster_tells_a_resubmission_from_a_namesake(grade):
     grade({f"a/liwei/{NB}": ZERO} | rosters, "a", "--roster", "a.csv")
     grade({f"late/liwei/{NB}": TWO}, "late", "--roster", "a.csv")
     assert overview()[1:] == [["liwei", "2"]]
-    grade({f"b/liwei/{NB}": ZERO}, "b", "--roster", "b.csv")
-    assert overview()[1:] == [["b/liwei", "0"], ["liwei", "2"]]
+    grade({f"b/liwei/{NB}": worth(1)}, "b", "--roster", "b.csv")
+    assert [line[1] for line in overview()[1:] if "liwei" in line[0]] == ["1", "2"]
 
 
 def test_what_cannot_be_graded_replaces_no_grade(grade):
@@ -310,44 +336,46 @@ def test_a_command_that_stops_has_changed_nothing(words, grade):
         grade({}, *WEEK)
 
 
-def test_an_interrupted_run_leaves_the_record_as_it_was(grade, monkeypatch):
-    grade({f"in/ada/{NB}": ZERO}, "in")
-    real = _grade_class.grade_folder
+def test_an_interrupted_run_keeps_its_results_and_the_next_one_goes_on(grade, monkeypatch):
+    real = _grade_class.run
 
-    def interrupted(*given):
-        real(*given)
+    def interrupted(tasks, executor):
+        yield from real(tasks[:1], executor)
         raise KeyboardInterrupt
 
     with monkeypatch.context() as patch:
-        patch.setattr(_grade_class, "grade_folder", interrupted)
-        assert grade({f"in/ada/{NB}": TWO}, "in")[0] == 130
-    grade({f"other/ben/{NB}": ZERO}, "other")
-    assert overview()[1:] == [["ada", "0"], ["ben", "0"]]
+        patch.setattr(_grade_class, "run", interrupted)
+        assert grade({f"in/ada/{NB}": TWO, f"in/ben/{NB}": ZERO}, "in")[0] == 130
+    assert "Grading 1 notebook " in grade({})[1]
+    assert overview()[1:] == [["ada", "2"], ["ben", "0"]]
 
 
-def test_a_full_disk_gets_one_message_and_leaves_the_tables_as_they_were(grade, platform):
-    grade({f"in/{MIRA}": TWO, f"late/{JONAS}": TWO}, "late", "--out", "cache")
-    grade({}, *WEEK)
-    for part in ("results", "feedback"):  # so that only the tables are left to write
-        shutil.copytree(f"cache/{part}", f"graded/{part}", dirs_exist_ok=True)
-    before = snapshot()
+def test_a_full_disk_gets_one_message_and_loses_nothing(grade, platform):
+    grade({f"in/{MIRA}": TWO, f"late/{JONAS}": TWO}, *WEEK)
+    before = overview()
     done = subprocess.run(
         [sys.executable, "-B", "-m", "dsviz", "grade", "late", *WEEK[1:], "--no-sandbox"],
         preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (50_000, 50_000)),
         capture_output=True,
         text=True,
     )
-    assert (done.returncode, done.stderr.count("\n")) == (2, 1), done.stderr
-    assert snapshot() == before
+    assert (done.returncode, done.stderr.count("\n"), overview()) == (2, 1, before), done.stderr
+    assert SECOND_IMPORT in grade({}, "late", *WEEK[1:])[1]
+    assert (students_in(SECOND_IMPORT), len(overview())) == (["4102"], 3)
 
 
 def test_files_that_somebody_else_wrote_or_changed_are_kept(grade, platform):
     grade({f"in/{MIRA}": ZERO}, *WEEK)
-    mine = dict.fromkeys(("graded/gradebook.csv", "graded/grades.csv", "graded/notes.txt"), "mine")
+    mine = dict.fromkeys((f"graded/{IMPORT}", "graded/grades.csv", "graded/notes.txt"), "mine")
     assert "yours is now graded/grades-outdated-1.csv" in grade(mine, *WEEK)[1]
     kept = {path.name for path in Path("graded").glob("*.*") if path.read_bytes() == b"mine"}
-    assert kept == {"gradebook.csv", "grades-outdated-1.csv", "notes.txt"}
-    assert students_in(f"gradebook-{SLUG}.csv") == ["4101"]
+    assert kept == {f"canvas-A-{SLUG}-outdated-1.csv", "grades-outdated-1.csv", "notes.txt"}
+    assert students_in(IMPORT) == ["4101"]
+
+
+def test_a_second_roster_does_not_silently_replace_the_first(grade):
+    with pytest.raises(SystemExit, match="2"):
+        grade({f"in/{MIRA}": TWO}, *WEEK, "--roster", "other.csv")
 
 
 def test_an_output_option_overwrites_only_its_own_file(grade, monkeypatch, tmp_path_factory):
@@ -370,39 +398,8 @@ def test_no_students_name_stops_or_loses_a_grade(name, grade):
     status, _ = grade(files, *WEEK)
     assert sorted(row[1] for row in overview()[1:]) == ["0", "2"]
     if name == rows[1][1]:
-        assert (status, [row[3] for row in table("graded/gradebook.csv")[1:]]) == (0, ["2", "0"])
-
-
-def test_the_results_of_an_earlier_release_begin_the_record(grade):
-    sample = ROOT / "tests/released/result-version1.json"
-    old = json.loads(sample.read_bytes())
-    put(Path("graded"), {"results/old.json": sample.read_bytes(), "canvas.csv": "to import"})
-    assert grade({"in/zoe.ipynb": OTHER}, "in")[0] == 0
-    assert {key: marks()[0][key] for key in old.keys() - {"key"}}.items() <= old.items()
-    assert [row[0] for row in overview()[1:]] == [old["student"], "zoe"]
-    assert Path("graded/canvas.csv").read_text() == "to import"
-
-
-def test_a_stored_record_opens_whole(grade):
-    put(Path("graded"), {_record.FILE: (ROOT / "tests/released/record-1.json").read_bytes()})
-    record = _record.Record(Path("graded"))
-    assert [(one.submitter.key, one.row["points"]) for one in record.results] == [("4101", 2)]
-    assert record.imports.given == {f"{SLUG} Okafor, Mira (4101)": (HEADING, "4", "")}
-
-
-def test_a_stored_record_with_a_late_attempt_opens_whole():
-    put(Path("graded"), {_record.FILE: (ROOT / "tests/released/record-2.json").read_bytes()})
-    record = _record.Record(Path("graded"))
-    (late,) = record.results
-    assert (late.row["points"], late.row["penalty"], len(late.course)) == (1.1, 3.9, 64)
-    assert (late.time, record.students, len(record.imports.given)) == ("", set(), 1)
-
-
-@pytest.mark.parametrize(("text", "said"), [("{", "is damaged"), ('{"version": 2}', "upgrade")])
-def test_a_record_that_cannot_be_read_is_left_alone(text, said, grade):
-    status, printed = grade({f"graded/{_record.FILE}": text, "in/ada.ipynb": ZERO}, "in")
-    assert (status, said in printed) == (2, True)
-    assert Path("graded", _record.FILE).read_text() == text
+        sheet = table(f"graded/moodle-roster-{SLUG}.csv")
+        assert (status, [row[3] for row in sheet[1:]]) == (0, ["2", "0"])
 
 
 # Nothing leaks ----------------------------------------------------------------------------------

@@ -33,14 +33,14 @@ TERM = f"""\
 version = 1
 time_zone = "America/New_York"
 steps = [
-  {{ lesson = "{SLUG}" }}, {{ lab = "{SLUG}", due = 2027-02-01 }},
-  {{ lab = "{EDITED}", due = 2027-02-08 }},
-  {{ lab = "{OWN}", due = 2027-02-15 }},
+  {{ lesson = "{SLUG}" }}, {{ lab = "{SLUG}", due = 2026-02-01 }},
+  {{ lab = "{EDITED}", due = 2026-02-08 }},
+  {{ lab = "{OWN}", due = 2026-02-15 }},
 ]
 [late]
 percent_per_day = 10
 [extensions]
-ben-with-leave = {{ "{SLUG}" = 2027-02-04 }}
+ben-with-leave = {{ "{SLUG}" = 2026-02-04 }}
 """
 ADA, BEN = "ada", "ben-with-leave"
 GRADES = {(ADA, SLUG): 1, (BEN, SLUG): 2, (ADA, EDITED): 4, (ADA, OWN): 8, (BEN, OWN): 2}
@@ -55,7 +55,7 @@ def course(tmp_path):
 
 
 def hand_in(course, student, slug, text, day):
-    files = {f"{slug}.ipynb": text, "timestamp.txt": f"2027-02-{day:02} 18:00:00.000000 UTC"}
+    files = {f"{slug}.ipynb": text, "timestamp.txt": f"2026-02-{day:02} 18:00:00.000000 UTC"}
     put(course / "submitted" / student / slug, files)
 
 
@@ -75,7 +75,7 @@ def test_grade_and_nbgrader_give_the_same_grades(course):
     said = command(course, "dsviz", "grade", "submitted")
     rows = json.loads((course / "graded/marks.json").read_bytes())
     assert {(row["student"], row["lab"]): row["points"] for row in rows} == GRADES
-    assert f"{ADA}, {OWN}: Handed in on Wed 17 Feb 2027, 13:00 EST, 2 days late, which" in said
+    assert f"{ADA}, {OWN}: Handed in on Tue 17 Feb 2026, 13:00 EST, 2 days late, which" in said
     for slug in (SLUG, EDITED, OWN):
         command(course, "nbgrader", "generate_assignment", slug)
         command(course, "nbgrader", "autograde", slug)
@@ -83,10 +83,11 @@ def test_grade_and_nbgrader_give_the_same_grades(course):
     command(course, "nbgrader", "generate_feedback", OWN)
     assert "costs 2 of its 10" in (course / f"feedback/{ADA}/{OWN}/{OWN}.html").read_text("utf-8")
 
-    (course / "course.toml").write_text(f'{TERM}ada = {{ "{SLUG}" = 2027-02-02 }}', "utf-8")
-    assert "have changed since" in command(course, "nbgrader", "export", status=1)
-    assert command(course, "nbgrader", "autograde", SLUG).count("Skipping existing") == 1
+    (course / "course.toml").write_text(f'{TERM}ada = {{ "{SLUG}" = 2026-02-02 }}', "utf-8")
     assert exported(course) == GRADES | {(ADA, SLUG): 2}
+    assert "Grading" not in command(course, "nbgrader", "generate_feedback", SLUG)
+    page = (course / f"feedback/{ADA}/{SLUG}/{SLUG}.html").read_text("utf-8")
+    assert ("Score: 2.0 / 10" in page, "which costs" in page) == (True, False)
     with open(course / "nbgrader_config.py", "a", encoding="utf-8") as file:
         file.write('c.LateSubmissionPlugin.penalty_method = "zero"\n')
     assert "keep one" in command(course, "nbgrader", "autograde", SLUG, status=1)
@@ -109,7 +110,7 @@ def test_the_late_rule_applies_to_points_that_are_set_by_hand(course):
 
 
 def test_nbgrader_knows_email_addresses_and_gives_a_plugin_the_supplied_times(course):
-    term = TERM.partition("[late]")[0] + f'[submitted]\n"b@example.edu" = {{ {SLUG} = 2027-02-03 }}'
+    term = TERM.partition("[late]")[0] + f'[submitted]\n"b@example.edu" = {{ {SLUG} = 2026-02-03 }}'
     (course / "course.toml").write_text(term, "utf-8")
     with open(course / "nbgrader_config.py", "a", encoding="utf-8") as file:
         file.write('c.LateSubmissionPlugin.penalty_method = "zero"\n')
@@ -124,7 +125,7 @@ def test_nbgrader_knows_email_addresses_and_gives_a_plugin_the_supplied_times(co
 
 def test_nbgrader_gives_new_work_no_earlier_attempts_time(course):
     def graded(text, day, status):
-        supplied = f"[submitted]\nada = {{ {SLUG} = 2027-02-0{day} }}"
+        supplied = f"[submitted]\nada = {{ {SLUG} = 2026-02-0{day} }}"
         (course / "course.toml").write_text(TERM.partition("[extensions]")[0] + supplied, "utf-8")
         put(course, {f"submitted/{ADA}/{SLUG}/{SLUG}.ipynb": text})
         command(course, "nbgrader", "autograde", SLUG)
@@ -142,7 +143,7 @@ def test_work_on_an_earlier_version_of_a_lab_is_never_given_0_by_itself(course):
     rewrite(course, OWN, "Store", "KV")
     hand_in(course, BEN, OWN, with_store(course, ""), 15)
     said = command(course, "dsviz", "grade", "submitted", status=1)
-    assert ("another version of the lab" in said, f"by hand: {ADA} ({OWN})." in said) == (True,) * 2
+    assert ("another version of the lab" in said, f"Review {ADA} ({OWN}): " in said) == (True,) * 2
     command(course, "nbgrader", "generate_assignment", OWN)
     command(course, "nbgrader", "autograde", OWN)
     said = command(course, "nbgrader", "export", status=1)
@@ -158,7 +159,7 @@ def test_the_package_has_the_term_but_no_solution_and_no_extension(course, tmp_p
     wheel = built()
     with ZipFile(wheel) as archive:
         texts = {name: archive.read(name) for name in archive.namelist()}
-    secrets = (BEN, "the file may be only in the page cache", "Thu 4 Feb")
+    secrets = (BEN, "the file may be only in the page cache", "Wed 4 Feb")
     assert not [name for name in texts for one in secrets if one.encode() in texts[name]]
 
     site = install(wheel, tmp_path / "site")

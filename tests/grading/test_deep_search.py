@@ -9,7 +9,7 @@ from marked import solution
 from dsviz import Client, Network, Node, Op, Scenario
 from dsviz.check.explorer.crash_points import crash_points
 from dsviz.check.explorer.recipes import SEEDS
-from dsviz.classroom.many import Settings, task_of
+from dsviz.classroom.work import task_of
 from dsviz.commands.cli import main
 from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading._search.explorer import Explorer
@@ -17,6 +17,7 @@ from dsviz.grading._search.judging import last_hidden, thorough_lab
 from dsviz.grading.lab import lab_named
 from dsviz.grading.run import Stopped, _OverLimit, run_check
 from dsviz.grading.source import compiled, executed
+from dsviz.grading.submission import read_submission
 
 SLUG = "00-your-first-node"
 NOTEBOOK = ROOT / f"solutions/{SLUG}/{SLUG}.ipynb"
@@ -104,11 +105,8 @@ def test_a_thorough_search_begins_with_the_normal_one_and_repeats_no_part():
     assert len(set(recipes)) == len(recipes) == 30
 
 
-def test_a_worker_grades_thoroughly_and_reuses_no_normal_result():
-    (_, key), (task, other) = (
-        task_of("ada", NOTEBOOK, ROOT, Settings(None, one)) for one in (False, True)
-    )
-    assert key != other
+def test_a_worker_grades_thoroughly():
+    task = task_of(read_submission(NOTEBOOK), None, thorough=True, sandboxed=False)
     assert task.submission().lab._searches == thorough_lab(lab_named(SLUG))._searches
 
 

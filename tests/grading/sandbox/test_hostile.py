@@ -17,9 +17,9 @@ from pathlib import Path
 
 import pytest
 import small_lab
+from class_grading import AtOnce, grade_folder
 from labtools import ROOT, notebook, written
 
-from dsviz.classroom.many import grade_folder, notebooks
 from dsviz.classroom.work import Task, graded
 from dsviz.grading.grade import grade, mark
 from dsviz.grading.lab import all_labs
@@ -143,7 +143,7 @@ def in_lab(path, lab, canary) -> dict[str, str]:
 @pytest.mark.parametrize("lab", all_labs().values(), ids=list(all_labs()))
 @by_name
 def test_no_check_of_any_lab_pays_anything(path, lab, sandbox, canary):
-    task = Task("eve", "eve.ipynb", lab.slug, in_lab(path, lab, canary), ())
+    task = Task(lab.slug, in_lab(path, lab, canary), ())
     with nothing_left():
         row = graded(task)
     assert not row["points"], row["checks"]
@@ -322,17 +322,6 @@ def test_the_filter_jumps_to_its_own_steps_only(machine, pid):
 # Notebooks that are hostile as files ----------------------------------------------------------
 
 
-class AtOnce:
-    """An executor that does everything in this process."""
-
-    def submit(self, work, *given):
-        from concurrent.futures import Future
-
-        future: Future = Future()
-        future.set_result(work(*given))
-        return future
-
-
 def deep() -> bytes:
     return b'{"cells": ' + b"[" * 200_000 + b"]" * 200_000 + b', "nbformat": 4}'
 
@@ -361,7 +350,7 @@ def test_hostile_files_get_a_sentence_and_no_memory(tmp_path):
     (root / "folder" / name).mkdir()
     (root / "zip" / name).write_bytes(b"PK\x03\x04" + b"\0" * 1000)
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    rows = grade_folder(notebooks(root), root, tmp_path / "out", AtOnce())
+    rows = grade_folder(root, tmp_path / "out", AtOnce())
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 300_000  # KB
     names = {"deep", "text", "huge", "link", "pipe", "zip", "folder", "folder-link"}
     assert {row["student"] for row in rows} == names

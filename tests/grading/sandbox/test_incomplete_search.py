@@ -8,7 +8,6 @@ from marked import solution, told
 
 from dsviz.check.explorer.explorer import long_recipes
 from dsviz.check.explorer.recipes import SEEDS
-from dsviz.commands._grade_class import summary
 from dsviz.commands.grade import as_text
 from dsviz.grading import run
 from dsviz.grading._search import judging
@@ -47,13 +46,13 @@ def test_a_node_that_stops_serving_cannot_pass(sales, statement, says):
     assert says in next(mark for mark in found.marks if mark.breach).sentence
 
 
-def test_slow_code_keeps_its_points_and_the_instructor_is_told(tmp_path):
+def test_slow_code_keeps_its_points_and_the_instructor_is_told():
     long = next(one for one in LAB._searches if "long runs" in one.name)
     found = graded(SLOWLY, lab=replace(LAB, _searches=(LAB._searches[0], replace(long, runs=2))))
     assert found.points == 10, told(found)
     assert "the search for bugs is incomplete" in as_text(found)
-    row = {"student": "ada", "status": "marked", "reason": "", **found.to_dict()}
-    assert "Review these grades by hand: ada (" in summary([row], tmp_path)
+    assert found.to_dict()["needs_review"]
+    assert "instructor should review" in found.notes[0]
 
 
 def test_what_a_slow_run_has_recorded_is_judged():
