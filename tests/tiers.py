@@ -152,6 +152,7 @@ EXTENDED = (
     "tests/classroom/test_three_weeks.py",
     "tests/classroom/test_any_order.py",
     "tests/classroom/test_decisions.py",
+    "tests/classroom/test_resubmissions.py::test_every_submission_in_the_exchange_is_an_attempt",
     "tests/engines/test_other_users.py",
     "tests/grading/sandbox/test_full_sandbox.py",
     # The learner's machine stays unharmed, and an incident can be solved.

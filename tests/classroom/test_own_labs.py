@@ -12,6 +12,8 @@ from own_course import NO_SYNC, OWN, STORE, edit, new_course, rewrite, source, w
 
 from dsviz import Client, Network, Node, Op, Scenario, Verdict
 from dsviz.classroom._folder import Course, CourseError, course_in
+from dsviz.classroom.columns import column_of
+from dsviz.classroom.roster import Roster
 from dsviz.commands.cli import main
 from dsviz.grading._declared.labs import program_of
 from dsviz.grading._declared.search import PROGRESS, _located
@@ -129,7 +131,7 @@ def test_a_broken_rule_cannot_pass_however_little_it_is_worth(course, grade, cap
     put(course, {"in/ada/store.ipynb": with_store(course, NO_SYNC)})
     assert main(["grade", "in", "--quick", "--jobs", "1"]) == 0
     line = capsys.readouterr().out.splitlines()[0]
-    assert ("13/20  seed" in line, "at most" in line) == (True, False)
+    assert ("13/20  rule 1 is broken" in line, "at most" in line) == (True, False)
 
 
 @pytest.mark.parametrize("instead", ["pass", 'self.reply(msg, "fail")'])
@@ -205,9 +207,23 @@ def test_a_notebook_is_not_graded_without_its_course(course, tmp_path, monkeypat
     put(tmp_path, {"elsewhere/in/ada/store.ipynb": with_store(course, STORE)})
     monkeypatch.chdir(tmp_path / "elsewhere")
     assert main(["grade", "in/ada/store.ipynb"]) == 2
+    assert "that course's folder" in capsys.readouterr().err
     assert main(["grade", "in"]) == 1
-    assert "".join(capsys.readouterr()).count("that course's folder") == 2
+    assert "that course's folder" in capsys.readouterr().out
     assert [row["points"] for row in json.loads(Path("graded/marks.json").read_bytes())] == [None]
+
+
+@pytest.mark.parametrize("heading", ["Lab 1: Two-phase commit", "Two-phase commit", "3. store"])
+def test_the_labs_column_may_have_a_number(course, heading):
+    def retitle(notebook, _):
+        first = notebook.cells[0]
+        first.source = re.sub(r"(?m)^# .*", "# Two-phase commit", first.source, count=1)
+
+    edit(course, OWN, retitle)
+    roster = f"Student,ID,SIS Login ID,Section,Quiz 1,{heading}\nAda Ito,7,ada,A,,\n"
+    put(course, {"roster.csv": roster})
+    with course_in(course):
+        assert column_of(Roster(course / "roster.csv"), OWN, None) == 5
 
 
 def test_a_changed_declaration_is_not_answered_from_a_saved_result(course):

@@ -54,6 +54,15 @@ def test_a_form_depends_on_the_secret_and_the_title():
     assert not prompts("Final", SECRET) & prompts("Makeup", SECRET)
 
 
+def test_everyone_in_several_rosters_gets_one_form(exam, tmp_path):
+    (tmp_path / "a.csv").write_text("Name,ID\nAda Ito,1\nBen Roy,2\n")
+    (tmp_path / "b.csv").write_text("Name,ID\nBen Roy,2\nCy Lund,3\n")
+    assert exam("--roster", "a.csv", "--roster", "b.csv", "--pool", "0") == 0
+    with open(tmp_path / "exam/answers.csv", encoding="utf-8-sig", newline="") as file:
+        _, *rows = csv.reader(file)
+    assert [row[1] for row in rows] == ["Ada Ito", "Ben Roy", "Cy Lund"]
+
+
 def test_a_roster_in_another_encoding_gives_forms_that_can_be_made_again(exam, tmp_path):
     rows = f"Nachname;Vorname;Matrikelnummer\r\nMüller;Zoë;00417\r\n{HOSTILE};;\r\n{HOSTILE};;\r\n"
     (tmp_path / "roster.csv").write_bytes(rows.encode("utf-16"))
