@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import shutil
 from datetime import datetime
 from glob import escape, glob
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 
 from nbgrader.exchange.default import ExchangeCollect, ExchangeReleaseFeedback
@@ -30,7 +32,7 @@ class Collect(ExchangeCollect):  # type: ignore[misc]
         student = name.partition(f"+{self.coursedir.assignment_id}+")[0]
         try:
             timestamp = super()._path_to_record(path)["timestamp"]
-        except (ValueError, OverflowError):
+        except (ValueError, ArithmeticError):
             timestamp = datetime.min
         return {"username": student, "filename": name, "timestamp": timestamp}
 
@@ -62,6 +64,16 @@ class Collect(ExchangeCollect):  # type: ignore[misc]
                 super().copy_files()
             except Exception as error:  # a student can make their files unreadable in many ways
                 self.log.error("Could not copy %s: %s", one["filename"], error)
+
+    def do_copy(self, src: str, dest: str, log: Any = None) -> None:
+        """Follow no link, whose target may be a classmate's file, or change after the deadline."""
+        with TemporaryDirectory() as scratch:
+            own = shutil.copytree(src, Path(scratch, "own"), symlinks=True)
+            for link in [path for path in own.rglob("*") if path.is_symlink()]:
+                self.log.warning("Skipping %s, which is a link.", Path(src, link.relative_to(own)))
+                link.parent.chmod(0o700)
+                link.unlink()
+            super().do_copy(str(own), dest, log)
 
     def _hand_ins(self, inbound: Path, lab: str) -> dict[Path, HandIn]:
         hand_ins = {}

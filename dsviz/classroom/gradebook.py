@@ -80,7 +80,7 @@ class Gradebook:
             advice = group_advice(self.submitters) if self.choices.groups is None else ""
             parts = (
                 f"{self.roster.path} does not fit these submissions ({matches.unmatched[0][1]}).",
-                "Is it another section's?",
+                "Is it another section's, or another assignment's?",
                 advice,
                 "To grade without a gradebook, leave out --roster",
             )

@@ -96,7 +96,10 @@ def _why_open(student: str, standing: Standing) -> str:
     elif standing.state == State.REVIEW:
         why = f"{standing.reason}. Settle it with `python -m dsviz decide`"
     elif standing.state == State.NOT_GRADED and standing.reason == WAITING:
-        why = f"a submission has not been graded. Run `nbgrader autograde {lab}`"
+        why = (
+            "a submission has not been graded, or the lab has changed since. Run `nbgrader "
+            f"autograde {lab}`"
+        )
     elif standing.state == State.NOT_GRADED:
         why = f"a submission has not been graded: {standing.reason}"
     else:

@@ -85,7 +85,7 @@ def owners(folder: Path, files: Sequence[Path]) -> Owned:
     for name, own in entries.items():
         if name in known:
             yield from ((replace(known[name], named=str(folder / name)), file) for file in own)
-        elif _holds_export(folder / name, own):
+        elif not _is_collected(folder / name, own) and _holds_export(folder / name, own):
             yield from owners(folder / name, own)
         elif not _is_clutter(name, own, exported=bool(known)):
             if own != [folder / name] and not is_zip(name):
@@ -124,6 +124,13 @@ def _is_clutter(name: str, files: Sequence[Path], exported: bool) -> bool:
 
 def _without_ending(name: str) -> str:
     return _NOTEBOOK.sub("", name) if _NOTEBOOK.search(name, 1) else Path(name).stem
+
+
+def _is_collected(folder: Path, files: Sequence[Path]) -> bool:
+    """Whether it is nbgrader's ``submitted/STUDENT``, where the student has named the files."""
+    stamped = (one.parent for one in files if one.name == "timestamp.txt")
+    labs = (one.name for one in stamped if one.parent == folder)
+    return folder.parent.name == "submitted" and not all(map(is_named_by_a_platform, labs))
 
 
 def _holds_export(folder: Path, files: Sequence[Path]) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -71,10 +71,11 @@ class Summary:
             *attention.about_the_record(record),
             *attention.not_graded(standings, {one.work for _, one in self._collected}),
             *attention.reviews(standings, folder),
+            *imports.voided(),
             *imports.problems(self._collected, record.facts),
         ]
         mistakes = (f"{mistake}." for mistake in standings.deadlines.mistakes)
-        if todo := [*urgent, *self._namesakes(lines), *mistakes]:
+        if todo := [*urgent, *self._namesakes(lines), *self._wrong_files(), *mistakes]:
             said += ["", "Needs your attention:", *(f"  {line}" for line in todo)]
         print("\n".join(said), file=sys.stderr if as_json else sys.stdout)
         return int(bool(urgent))
@@ -118,6 +119,18 @@ class Summary:
                     f"{', '.join(one.label for one in namesakes)}. If that is one student, grade "
                     "with --roster, or use decide with --same-as."
                 )
+
+    def _wrong_files(self) -> Iterable[str]:
+        """Name those who have nothing for an assignment, because they uploaded another lab."""
+        standings = self._record.standings()
+        return dict.fromkeys(
+            f"{student.label} has handed in {one.lab} for {one.assignment}, and has no attempt at "
+            "that. Ask for the right file."
+            for _, one in self._collected
+            if one.platform and one.assignment
+            for student in standings.students.members(one)
+            if (student, one.assignment) not in standings.by_pair
+        )
 
     def _without_a_roster(self) -> list[str]:
         platforms = {one.platform for _, one in self._collected} - {"", GRADESCOPE}

@@ -13,11 +13,11 @@ from dsviz.classroom._finding import find_course
 from dsviz.classroom._folder import course_in
 from dsviz.classroom._record.deadlines import extensions_in_force
 from dsviz.classroom._record.decisions import described, in_force, short
-from dsviz.classroom._record.erasing import hashes_of
+from dsviz.classroom._record.erasing import own_hashes
 from dsviz.classroom._record.facts import Action, Decision, Extension, id_of
 from dsviz.classroom._record.people import handles_of
 from dsviz.classroom._record.record import Record, is_record
-from dsviz.classroom._record.standings import Scored, Standing
+from dsviz.classroom._record.standings import Scored, Standing, rival_groups
 from dsviz.classroom._record.students import Student
 from dsviz.classroom._term import in_words
 from dsviz.classroom.roster import _id, squashed
@@ -201,9 +201,11 @@ class _Case:
         )
 
     def _about(self, action: Action, scored: Scored) -> list[Decision]:
-        """A decision about a group's attempt is for all its members."""
+        """A decision about a group's attempt is for all members, unless this one is in doubt."""
         students, lab, decisions = self._standings.students, scored.attempt.lab, []
-        for member in students.members(scored.attempt):
+        own = [one for one in students.attempts if self._student in students.members(one)]
+        is_in_doubt = scored.attempt.name in rival_groups(one for one in own if one.lab == lab)
+        for member in [self._student] if is_in_doubt else students.members(scored.attempt):
             decided = self._decided(member, lab).items()
             same = (
                 id
@@ -243,7 +245,9 @@ class _Case:
 
     def erase(self) -> str:
         """Erase the student, and say what is left to do."""
-        names = tuple(sorted(hashes_of(self._student, self._record.facts)))
+        names = tuple(
+            sorted(own_hashes(self._student, self._standings.students, self._record.facts))
+        )
         self._record.add(decision := Decision(Action.ERASE, time.time(), names=names))
         self._record.purge()
         label, folder = self._student.label, self._record.folder
@@ -264,13 +268,14 @@ class _Case:
                 yield f"  Deadline: {in_words(deadline)}"
             yield from (f"  {self._attempt(standing, one)}" for one in standing.attempts)
             for decision in self._decided(self._student, standing.lab).values():
-                yield f"  Decision: {described(decision)}"
+                when = self._standings.deadlines.local(datetime.fromtimestamp(decision.time, UTC))
+                yield f"  Decision of {in_words(when)}: {described(decision)}"
         for id, extension in self._extensions.items():
             yield f"Extension {short(id)} for {extension.lab}: {_extension(extension)}"
 
     def _attempt(self, standing: Standing, scored: Scored) -> str:
         attempt, local = scored.attempt, self._standings.deadlines.local
-        parts = [f"{attempt.folder}/{attempt.file}".removeprefix("/")]
+        parts = ["/".join(filter(None, (attempt.folder, attempt.file)))]
         if scored.timing.time:
             parts.append(f"handed in {in_words(local(scored.timing.time))}")
         elif attempt.seen:

@@ -81,6 +81,7 @@ def grade_class(paths: Sequence[Path], options: Options) -> int:
     home = find_course(folders, or_secret=not options.secret)
     out = options.out or home / OUT
     _check(options, out, roots, copies, folders)
+    _require_apart(copies, roots, home)
     with course_in(home) as course, _record_for(out, course, home, options.quick) as record:
         try:
             return _grade_class(record, roots, copies, options, out)
@@ -246,6 +247,16 @@ def _check(
             raise DsvizError(f"{copy} is among the submissions, so a student could have made it")
     for root in filter(_is_a_zipped_record, roots):
         raise DsvizError(f"{root} is a copy of {OUT}/; to merge it, unpack it first")
+
+
+def _require_apart(copies: Sequence[Path], roots: Sequence[Path], home: Path) -> None:
+    """``grade class/*`` names every student's folder, and one of them may look like a record."""
+    classes = {root.resolve().parent for root in roots} - {home.resolve()}
+    for copy in (one for one in copies if one.resolve().parent in classes):
+        raise DsvizError(
+            f"{copy} is beside the submissions, so a student could have made it; if it is a TA's, "
+            "merge it with a command of its own"
+        )
 
 
 def _is_a_zipped_record(root: Path) -> bool:

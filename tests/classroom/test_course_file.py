@@ -18,7 +18,18 @@ from dsviz.errors import DsvizError
 from dsviz.student_package.edition import edition_in
 
 GUIDE = (ROOT / "docs/own-course.md").read_text("utf-8")
-TEXT = "\n".join(re.findall(r"(?s)```toml\n(.*?)```", GUIDE))
+TOML = re.compile(r"(?s)```toml\n(.*?)```")
+TEXT = f"""{TOML.search(GUIDE)[1]}
+[late]
+percent_per_day = 10
+max_days = 3
+
+[extensions]
+"ada@example.edu" = {{ "03-failover" = 2027-02-04 }}
+
+[submitted]
+"ben@example.edu" = {{ "03-failover" = 2027-02-02T09:30:00 }}
+"""
 LABS = ("03-failover", OWN)
 
 
@@ -36,6 +47,12 @@ def test_the_guides_example_is_read_however_it_is_saved(encoding, newline):
     assert read.in_words(read.due[OWN]) == "Mon 8 Feb 2027, 17:00 EST"
     assert (read.percent_per_day, read.max_days) == (10, 3)
     assert ([*read.extensions], [*read.submitted]) == (["ada@example.edu"], ["ben@example.edu"])
+
+
+def test_the_example_of_late_work_is_read(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    read = term("\n".join(TOML.findall((ROOT / "docs/grades.md").read_text("utf-8"))))
+    assert (read.percent_per_day, read.max_days, len(read.submitted)) == (10, 3, 2)
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ import pytest
 from classroom.terms import Remembering, grades, worth
 from classroom.test_gradebooks import FILE, saved, worksheet
 from classroom.test_late_work import RULE, TERM, attempt
-from classroom.test_platforms import NB, SLUG, table
+from classroom.test_platforms import NB, OTHER, SLUG, table
 from classroom.test_students import put, zipped
 
 CANVAS = f"Student,ID,SIS Login ID,Section,{SLUG}\nPoints Possible,,,,10\n"
@@ -122,6 +122,67 @@ def test_a_number_in_two_lists_is_one_student_only_if_more_agrees(dsviz, first, 
     assert len(grades()) == rows
 
 
+@pytest.mark.parametrize("id", ["N/A", "jsmith", "123456"])
+@pytest.mark.parametrize(("name", "rows"), [("Jane Smith", 2), ("John Smith", 1)])
+def test_an_id_does_not_join_another_name_with_another_address(dsviz, id, name, rows):
+    for folder, row, points in (("a", "John Smith,a@x.edu", 2), ("b", f"{name},b@x.edu", 1)):
+        files = {f"{folder}/{folder}@x.edu/{NB}": worth(points)}
+        files["r.csv"] = f"Username,Name,Email\n{id},{row}"
+        assert dsviz("grade", folder, "--roster", "r.csv", files=files)[0] == 0
+    assert len(grades()) == rows
+
+
+@pytest.mark.parametrize(("section", "expected"), [("B", ["1", "2"]), ("A", ["2"]), ("", ["2"])])
+def test_two_sections_may_use_one_folder_name(dsviz, section, expected):
+    dsviz("grade", "dl", "--section", "A", files={f"dl/liwei/{NB}": worth(2)})
+    dsviz("grade", "dl", f"--section={section}", files={f"dl/liwei/{NB}": worth(1)})
+    assert sorted(grades().values()) == expected
+
+
+def test_a_files_name_in_nbgraders_folder_says_neither_who_nor_when(dsviz):
+    files = attempt("ben", "12-10-00-00", worth(2)) | {"timestamp.txt": "2026-10-14 10:00:00 UTC"}
+    files = into(f"submitted/ada/{SLUG}", files) | {"course.toml": TERM + RULE}
+    assert (dsviz("grade", "submitted", files=files)[0], grades()) == (0, {"ada": "1"})
+
+
+def test_a_student_in_the_wrong_group_needs_a_review_that_concerns_only_them(dsviz):
+    files = {f"d/red/{NB}": worth(2), f"d/blue/{NB}": worth(1)}
+    files["r.csv"] = "Email\nada@x.edu\nben@x.edu\ncy@x.edu\n"
+    for group, status in (("red", 0), ("blue", 1)):
+        files["g.csv"] = f"Email,Group\nada@x.edu,red\nben@x.edu,{group}\ncy@x.edu,blue\n"
+        got, said = dsviz("grade", "d", "--roster", "r.csv", "--groups", "g.csv", files=files)
+        assert (got, "into both blue and red" in said) == (status, bool(status))
+    [id] = re.findall(r"Attempt (\w+): d/red", dsviz("decide", "ben@x.edu", SLUG)[1])
+    dsviz("decide", "ben@x.edu", SLUG, "--void", id)
+    assert grades() == {"ada@x.edu": "2", "ben@x.edu": "1", "cy@x.edu": "1"}
+
+
+def test_a_student_who_has_moved_is_in_no_file_for_the_old_section(dsviz):
+    files = {"r.csv": f'{CANVAS}"Okafor, Mira",7,6101@example.edu,A,'}
+    dsviz("grade", "c", "--roster", "r.csv", files=files | {f"c/okaformira_7_1_{NB}": worth(1)})
+    saved("sheet.csv", worksheet()[:2])
+    files = {f"m/Mira Okafor_6101{FILE}/{NB}": worth(2)}
+    said = dsviz("grade", "m", "--roster", "sheet.csv", "--section", "B", files=files)[1]
+    assert re.findall(r"Gradebook to import: graded/(\w+-\w)", said) == ["moodle-B"]
+
+
+@pytest.mark.parametrize("words", ["a/liwei", f"Participant_11{FILE}"])
+def test_erasing_a_student_leaves_their_namesakes(dsviz, words):
+    files = {f"{section}/liwei/{NB}": worth(1, section) for section in "ab"}
+    files |= {f"m/Participant_{n}{FILE}/{NB}": worth(1, n) for n in ("11", "12")}
+    dsviz("grade", "a", "b", "m", files=files)
+    assert dsviz("decide", words, "--erase")[0] == 0
+    dsviz("grade", "a", "b", "m")
+    assert list(grades().values()) == ["1"] * 3
+
+
+def test_the_wrong_labs_notebook_is_pointed_out(dsviz):
+    files = attempt("ada", "12-10-00-00") | attempt("ben", "12-10-00-00")
+    files |= attempt("cy", "12-10-00-00", OTHER, "10-cqrs.ipynb")
+    said = dsviz("grade", "in", files=into("in", files))[1]
+    assert re.findall(r"(\w+) has handed in 10-cqrs for", said) == ["cy"]
+
+
 def test_a_shared_placeholder_for_an_address_joins_nobody(dsviz):
     roster = "Username,Email\nada,none@example.edu\nben,none@example.edu\n"
     files = {f"in/ada/{NB}": worth(2), f"in/ben/{NB}": worth(1), "r.csv": roster}
@@ -159,6 +220,60 @@ def test_two_accounts_with_one_row_need_a_review_and_can_be_separated(dsviz):
     assert dsviz("decide", "417", "--not-same-as", "liwei_200")[0] == 0
     assert grades() == {"liwei_100": "1", "liwei_200": "2"}
     assert table(f"graded/gradebook-r-{SLUG}.csv")[1:] == [["Li Wei", "417", "1"]]
+
+
+# Grades that are set on the platform -------------------------------------------------------------
+
+
+@pytest.fixture
+def with_cell(dsviz):
+    """Grade Pia's 1 point with a fresh roster that has this cell."""
+
+    def run(cell):
+        files = {
+            f"d/lundpia_4102_1_{NB}": worth(1),
+            "r.csv": f'{CANVAS}"Lund, Pia",4102,pl,A,{cell}',
+        }
+        status, said = dsviz("grade", "d", "--roster", "r.csv", files=files)
+        return status, grades()["lundpia_4102"], said
+
+    run("")
+    return run
+
+
+def test_a_grade_may_go_back_to_one_that_was_set_earlier(with_cell):
+    assert [with_cell(cell)[:2] for cell in "7977"] == [(0, cell) for cell in "7977"]
+
+
+@pytest.mark.parametrize("between", [[], ["5"], ["1"]])
+def test_points_that_were_exported_can_be_changed_on_the_platform(dsviz, with_cell, between):
+    dsviz("decide", "4102", SLUG, "--points", 5)
+    assert [with_cell(cell)[:2] for cell in between] == [(0, "5")] * len(between)
+    assert [with_cell("6")[:2] for _ in range(2)] == [(0, "6")] * 2
+
+
+def test_points_that_are_not_imported_yet_beat_the_cell(dsviz, with_cell):
+    with_cell("7")
+    dsviz("decide", "4102", SLUG, "--points", 5)
+    assert with_cell("7")[:2] == (0, "5")
+
+
+@pytest.mark.parametrize("cell", ["1e308", "9" * 400])
+def test_a_huge_number_is_no_grade(with_cell, cell):
+    assert with_cell(cell)[:2] == (0, "1")
+
+
+def test_an_excused_lab_is_not_in_the_total(with_cell):
+    with_cell("EX")
+    assert table("graded/grades.csv")[2][-3:] == ["EX", "0", ""]
+    assert with_cell("")[:2] == (0, "1")
+
+
+def test_a_voided_grade_that_the_platform_still_has_is_named(dsviz, with_cell):
+    with_cell("1")
+    dsviz("decide", "4102", "--void", re.findall(r"Attempt (\w+)", dsviz("decide", "4102")[1])[0])
+    status, _, said = with_cell("1")
+    assert (status, "but still has 1 in the column" in said, with_cell("")[0]) == (1, True, 0)
 
 
 # Several copies ---------------------------------------------------------------------------------
@@ -208,6 +323,24 @@ def test_decisions_that_conflict_need_a_review(dsviz, laptop, theirs, status, po
     assert (got, "Decisions conflict" in said, grades()) == (status, bool(status), {"ada": points})
     dsviz("decide", "ada", SLUG, "--points", 9)
     assert (dsviz("grade", "../ta/graded")[0], grades()) == (0, {"ada": "9"})
+
+
+def test_the_other_attempt_stands_while_one_is_both_accepted_and_voided(dsviz, laptop):
+    files = into("in", attempt("ada", "14-10-00-00", worth(2))) | {"course.toml": TERM}
+    for run, option in ((laptop, "--accept"), (dsviz, "--keep")):
+        run("grade", "in", files=files)
+        run("decide", "ada", SLUG, option)
+    status, said = dsviz("grade", "../ta/graded")
+    assert (status, "Decisions conflict" in said, grades()) == (1, True, {"ada": "1"})
+    dsviz("decide", "ada", SLUG, "--accept")
+    assert (dsviz("grade", "../ta/graded")[0], grades()) == (0, {"ada": "2"})
+
+
+def test_a_record_beside_the_submissions_is_not_read(dsviz, laptop):
+    laptop("decide", "ada", SLUG, "--points", 10)
+    shutil.copytree("../ta/graded/facts", "next/mal/facts")
+    status, said = dsviz("grade", "next/mal", "next/ben", files={f"next/ben/{NB}": worth(0)})
+    assert (status, "a student could have made it" in said, grades()) == (2, True, {"ada": "1"})
 
 
 def test_a_grade_that_a_ta_has_imported_is_not_taken_for_one_by_hand(dsviz, laptop):

@@ -48,7 +48,7 @@ def test_doubled_points_double_the_grade(course):
     assert exported(course, "max_score")["ada"] == "20.0"
 
     scale(course, SLUG, 2)
-    assert "have changed since" in nbgrader(course, "export", status=1)
+    assert "has changed since" in nbgrader(course, "export", status=1)
     assert "generate_assignment" in nbgrader(course, "autograde", SLUG, status=1)
 
 
@@ -64,7 +64,8 @@ def test_a_changed_question_and_answer_stop_every_command(course, capsys):
     for words in (["generate_assignment", SLUG, "--force"], ["autograde", SLUG]):
         said = nbgrader(course, *words, status=1)
         assert ("'questions'" in said, "Traceback" in said) == (True, False)
-    assert not [*course.glob("handout/*"), *course.glob("autograded/*"), *course.glob("graded/*")]
+    assert not [*course.glob("handout/*"), *course.glob("autograded/*")]
+    assert not [*course.glob("graded/*.csv"), *course.glob("graded/facts/results")]
     assert "1,200 records" in (course / "release" / SLUG / NB).read_text("utf-8")
 
 

@@ -18,6 +18,7 @@ from classroom.test_platforms import METADATA, NB, OTHER, SLUG, TWO, ZERO, table
 from classroom.test_students import put, zipped
 from own_course import NO_SYNC, OWN, STORE, new_course, rewrite, scale, with_store
 
+from dsviz.classroom._record import collecting
 from dsviz.classroom.feedback import framed
 from dsviz.commands.cli import main
 
@@ -187,6 +188,41 @@ def test_new_work_does_not_inherit_the_time_of_an_earlier_attempt(grade, name, m
         assert (status, "has the time of an earlier attempt" in said) == (1, True)
 
 
+def test_the_right_worksheet_settles_the_review_for_an_outdated_one(grade):
+    name, rows = f"Mira Okafor_6101{FILE}/{NB}", worksheet()[:2]
+    saved("new.csv", rows)
+    rows[1][7] = "12 October 2026, 12:00"
+    saved("old.csv", rows)
+    steps = [(ZERO, "old.csv", 0, "0"), (TWO, "old.csv", 1, "0"), (TWO, "new.csv", 0, "1")]
+    for work, roster, status, points in [*steps, (TWO, "old.csv", 0, "1")]:
+        assert grade({name: work}, RULE, "--roster", roster)[:2] == (
+            status,
+            {"Mira Okafor": points},
+        )
+
+
+def test_a_supplied_time_is_not_for_work_that_was_here_before_the_deadline(grade, monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setattr(collecting, "arrival", lambda path: 1e9)
+        assert grade({f"ada/{NB}": worth(1)}, RULE)[:2] == (0, {"ada": "1"})
+    assert grade({f"ada/{NB}": worth(2)}, RULE)[:2] == (1, {"ada": "1"})
+    assert grade({}, RULE + SUBMITTED.replace("10-14", "10-13"))[:2] == (0, {"ada": "1.5"})
+
+
+def test_a_corrected_time_does_not_move_to_another_attempt(grade):
+    for points in (1, 2):
+        grade({f"ada/{NB}": worth(points)}, RULE)
+    for day in ("10-11", "10-12"):
+        assert grade({}, RULE + SUBMITTED.replace("10-14", day))[:2] == (1, {"ada": "1"})
+
+
+def test_a_time_that_overflows_concerns_only_its_student(grade):
+    files = {f"{who}/{SLUG}/{NB}": TWO for who in ("ada", "ben")}
+    files |= {f"{who}/{SLUG}/timestamp.txt": "2026-10-12 10:00" + more
+              for who, more in (("ada", ""), ("ben", "9" * 30))}  # fmt: skip
+    assert grade(files, RULE, folder="submitted")[:2] == (1, {"ada": "2", "ben": ""})
+
+
 def test_new_work_with_a_new_time_is_graded(grade):
     grade({f"ada/{NB}": ZERO}, RULE + SUBMITTED.replace("14", "11"))
     assert grade({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "12"))[:2] == (0, {"ada": "2"})
@@ -233,7 +269,7 @@ def test_one_supplied_time_is_not_for_two_downloads_but_a_list_is(grade):
     status, _, said = grade({f"lindjonas_LATE_4102_3_{NB}": TWO}, known, folder="later")
     assert status == 0
     status, _, said = grade({}, known)
-    assert (status, "list a time for each of the 2" in said) == (1, True)
+    assert (status, "list the times of all 2 attempts" in said) == (1, True)
     both = known.replace("2026-10-14", "[2026-10-13T08:00:00, 2026-10-14T08:00:00]")
     assert grade({}, both)[:2] == (0, {"lindjonas_4102": "1"})
 

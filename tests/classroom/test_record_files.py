@@ -242,7 +242,7 @@ def test_a_package_that_is_built_in_a_subfolder_is_the_courses(dsviz, course):
     os.chdir(course / "week/3")
     (course / "course.toml").write_text("steps = 7")
     status, said = dsviz("student-package", "handout")
-    assert (status, str(course / "course.toml") in said) == (2, True)
+    assert (status, "course.toml" in said) == (2, True)
 
 
 @pytest.mark.parametrize("place", ["submitted/eve", f"week/4/Eve Ito_7{FILE}"])

@@ -139,3 +139,18 @@ def test_files_that_changed_after_the_deadline_need_a_review_whatever_their_stat
     assert exported(course) == {"ben": "1.5", "eve": "", "mal": ""}
     assert "but its files in nbgrader's exchange changed on" in said
     assert "The time 'no time' in the name of its folder" in said
+
+
+def test_a_link_in_the_exchange_is_not_followed(course):
+    set_due(course, datetime.now(UTC) + timedelta(hours=1))
+    for student in ("ada", "eve"):
+        submit(course, student, 2, datetime.now(UTC))
+    [own], [other] = (
+        course.parent.glob(f"exchange/*/inbound/{who}*/{NB}") for who in ("eve", "ada")
+    )
+    own.unlink()
+    own.symlink_to(other)
+    assert "which is a link" in command(course, "nbgrader", "collect", SLUG)
+    assert [path.parts[-3] for path in course.glob(f"submitted/*/*/{NB}")] == ["ada"]
+    command(course, "dsviz", "grade")
+    assert "links are not followed" in (course / "graded/marks.csv").read_text("utf-8")

@@ -65,7 +65,8 @@ def reviews(standings: Standings, folder: Path) -> Iterator[str]:
 
 
 def _worth(scored: Scored) -> str:
-    return f"If you accept it, it gets {scored.points} of {scored.max} points."
+    penalty = f"a penalty of {scored.penalty}" if scored.penalty else "no penalty"
+    return f"If you accept it, it gets {scored.points} of {scored.max} points, with {penalty}."
 
 
 def _what_stands(standing: Standing) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from datetime import UTC, datetime, timedelta
+from math import inf
 from typing import NamedTuple
 
 from dsviz.classroom._record.facts import NBGRADER, Attempt, Extension, Facts, SuppliedTime
@@ -123,8 +124,8 @@ class Deadlines:
     def supplied(self, pair: Pair, untimed: Sequence[Attempt]) -> dict[str, datetime]:
         """Return the time of each batch of `untimed` attempts, which come in order of arrival.
 
-        A list has a time for each batch. A single time is for the first batch that has none yet,
-        and otherwise corrects the last one.
+        A list has a time for each batch. A single time is for the first batch that has arrived
+        since the previous time was entered, and otherwise corrects that one.
         """
         arrivals: dict[str, float] = {}
         for attempt in untimed:
@@ -134,12 +135,11 @@ class Deadlines:
             return dict(zip(arrivals, sorted(current, key=datetime.timestamp), strict=False))
         values = [(self.zoned(one.value), one.time) for one in self._history.get(pair, ())]
         times: dict[str, datetime] = {}
-        previous = None
-        for value, entered in (*values, (current[0], float("inf"))):
-            arrived = [batch for batch, seen in arrivals.items() if seen <= entered]
-            if arrived and value != previous:
-                times[next((one for one in arrived if one not in times), arrived[-1])] = value
-                previous = value
+        previous, since = None, -inf
+        for value, entered in (*values, (current[0], inf)):
+            new = [batch for batch, seen in arrivals.items() if since < seen <= entered]
+            if value != previous and (batches := new or [*times][-1:]):
+                times[batches[0]], previous, since = value, value, entered
         return times
 
     def is_remembered(self, pair: Pair) -> bool:

@@ -16,7 +16,8 @@ class Rulings:
     points: Decision | None = None
     accepted: set[str] = field(default_factory=set)
     voided: set[str] = field(default_factory=set)
-    conflict: str = ""
+    disputed: set[str] = field(default_factory=set)  # by one who accepted it, and one who voided it
+    conflict: str = ""  # about the points
 
 
 def in_force(decisions: Mapping[str, Decision]) -> dict[str, Decision]:
@@ -44,10 +45,9 @@ def rulings_of(
         rulings.conflict = f"Decisions conflict: {'; '.join(map(described, points))}"
     elif points:
         rulings.points = points[-1]
-    if both := rulings.accepted & rulings.voided:
-        rulings.conflict = f"Decisions conflict: attempt {short(min(both))} is accepted and voided"
-        rulings.accepted -= both
-        rulings.voided -= both
+    rulings.disputed = rulings.accepted & rulings.voided
+    rulings.accepted -= rulings.disputed
+    rulings.voided -= rulings.disputed
     return rulings
 
 

@@ -6,25 +6,31 @@ from collections.abc import Iterator
 
 from dsviz.classroom._record.decisions import in_force
 from dsviz.classroom._record.facts import KINDS, Action, Facts, Identity, digest
-from dsviz.classroom._record.people import proofs_of
+from dsviz.classroom._record.people import ANONYMOUS_NAMES, proofs_of
 from dsviz.classroom._record.store import Store, blobs_of
 from dsviz.classroom._record.students import Student, Students
-from dsviz.classroom.roster import _id, _spellings
+from dsviz.classroom.roster import _id, _spellings, squashed
 
 
 def hashes_of(student: Student, facts: Facts) -> set[str]:
     """Return what recognizes a student. A name counts only for one who has no id."""
     words = {word for id in student.identities for word in _words(facts.identities[id])}
-    if not student.id:
-        words.add(f"name {min(_spellings(student.name))}")
+    if not student.id and squashed(student.name) not in ANONYMOUS_NAMES:
+        words.add(f"name {min(_spellings(student.name))} {student.section}".rstrip())
     return {*map(digest, words), *student.identities}
+
+
+def own_hashes(student: Student, students: Students, facts: Facts) -> set[str]:
+    """Return what recognizes a student and nobody else, such as a namesake."""
+    others = {students.of(id) for id in facts.identities} - {student}
+    return hashes_of(student, facts).difference(*(hashes_of(one, facts) for one in others if one))
 
 
 def _words(identity: Identity) -> Iterator[str]:
     yield from proofs_of(identity)
     yield from (f"{_id(id)} {min(_spellings(identity.name))}" for id in identity.ids)
     if identity.folder:
-        yield f"{identity.folder}/{identity.label}"
+        yield f"{identity.folder}/{identity.label} {identity.section}".rstrip()
 
 
 def purge(store: Store) -> int:

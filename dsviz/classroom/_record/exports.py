@@ -8,21 +8,33 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from enum import Enum, auto
 from itertools import chain, count
 
 from dsviz.classroom._points import NO_GRADE, as_number
 from dsviz.classroom._record.deadlines import Pair
 from dsviz.classroom._record.decisions import was_exported
-from dsviz.classroom._record.facts import ROSTER, Action, Cell, Decision, Export, Facts, Sheet
+from dsviz.classroom._record.facts import (
+    COMMAND,
+    ROSTER,
+    Action,
+    Cell,
+    Decision,
+    Export,
+    Facts,
+    Sheet,
+    id_of,
+)
 from dsviz.classroom._record.standings import Standing, Standings
 from dsviz.classroom._record.students import Student
 from dsviz.classroom.spreadsheet import sheet_bytes
 
 #: A student, a lab, a platform and a heading.
 Slot = tuple[Student, str, str, str]
+EXCUSED = "EX"
+_HIGHEST = 1e9  # a larger number is no grade, and could overflow
 
 
 class Status(Enum):
@@ -94,13 +106,14 @@ def grades_in_rosters(
     somebody may have copied it. Otherwise, the instructor has set it.
     """
     exports = _exports_by_pair(facts, standings)
-    decided = {
-        (standings.students.of(one.who), one.lab, one.points, one.out_of)
-        for one in facts.decisions.values()
-        if one.source == ROSTER
-    }
+    decided: dict[tuple[Student | None, str], dict[str, Decision]] = defaultdict(dict)
+    for id, one in facts.decisions.items():
+        if one.action == Action.POINTS:
+            decided[standings.students.of(one.who), one.lab][id] = one
+    latest: dict[Slot, Cell] = {}
     for student, cell, sheet in _cells(facts, standings):
-        if (number := as_number(cell.text, thousands=False)) is None:
+        before, latest[_slot(student, sheet)] = latest.get(_slot(student, sheet)), cell
+        if (number := _number(cell)) is None:
             continue
         pair = student, sheet.lab
         decision = Decision(
@@ -124,9 +137,44 @@ def grades_in_rosters(
                 Export(cell.who, sheet.lab, number, sheet.maximum, sheet=cell.sheet)
             )
             yield exports[pair][-1]
-        elif (*pair, number, sheet.maximum) not in decided:
-            decided.add((*pair, number, sheet.maximum))
+        elif _is_new(decision, before, decided[pair].values()):
+            known = _known(decided[pair], exports[pair], before, cell, sheet)
+            decision = replace(decision, replaces=tuple(known))
+            decided[pair][id_of(decision)] = decision
             yield decision
+
+
+def _number(cell: Cell) -> float | None:
+    number = as_number(cell.text, thousands=False)
+    return number if number is not None and abs(number) <= _HIGHEST else None
+
+
+def _is_new(cell: Decision, before: Cell | None, decided: Iterable[Decision]) -> bool:
+    """A grade that was seen earlier is a decision again if the cell has had another one since."""
+    same = [
+        one
+        for one in decided
+        if (one.source, one.points, one.out_of) == (ROSTER, cell.points, cell.out_of)
+    ]
+    if before is None or _number(before) in (None, cell.points):
+        return not same
+    return all(one.time < before.seen for one in same)
+
+
+def _known(
+    decided: Mapping[str, Decision],
+    exports: Sequence[Export],
+    before: Cell | None,
+    cell: Cell,
+    sheet: Sheet,
+) -> Iterator[str]:
+    """Yield the commands whose points were exported, or in the cell, before someone changed it."""
+    for id, one in sorted(decided.items()):
+        grade = scaled(one.points, one.out_of, sheet)
+        times = [e.time for e in exports if e.file and e.grade == grade and e.before != cell.text]
+        times += [before.seen] if before and _number(before) == grade else []
+        if one.source == COMMAND and any(one.time <= time < cell.seen for time in times):
+            yield id
 
 
 def compare(
@@ -140,14 +188,24 @@ def compare(
     for (student, _), exports in _exports_by_pair(facts, standings).items():
         for export in (one for one in exports if one.file and one.sheet in facts.sheets):
             last[_slot(student, facts.sheets[export.sheet])] = export
+    sections = {slot: facts.identities[cell.who].section for slot, (cell, _) in newest.items()}
+    enrolled = {slot[:2] for slot, section in sections.items() if section == slot[0].section}
     comparisons = []
     for slot, (cell, sheet) in newest.items():
+        if slot[:2] in enrolled and sections[slot] not in ("", slot[0].section):
+            continue  # the gradebook of a section that the student has left
         standing = standings.by_pair.get(slot[:2])
         grade = _grade(standing, sheet)
         status = _status(cell, grade, last.get(slot), slot[:2] in overwritten)
         file = last[slot].file if status == Status.WAITING else ""
         comparisons.append(Comparison(slot[0], cell, sheet, standing, grade, status, file))
     return comparisons
+
+
+def excused(facts: Facts, standings: Standings) -> set[Pair]:
+    """Return the labs from which the newest roster excuses a student."""
+    newest = {(student, sheet.lab): cell for student, cell, sheet in _cells(facts, standings)}
+    return {pair for pair, cell in newest.items() if cell.text.upper() == EXCUSED}
 
 
 def _grade(standing: Standing | None, sheet: Sheet) -> float | None:
@@ -160,10 +218,10 @@ def _grade(standing: Standing | None, sheet: Sheet) -> float | None:
 
 
 def _status(cell: Cell, grade: float | None, last: Export | None, overwrite: bool) -> Status:
-    number, is_empty = as_number(cell.text, thousands=False), cell.text.lower() in NO_GRADE
+    number, is_empty = _number(cell), cell.text.lower() in NO_GRADE
     if grade is None:
         return Status.NO_GRADE
-    if cell.text.upper() == "EX":
+    if cell.text.upper() == EXCUSED:
         return Status.EXCUSED
     if number == grade:
         return Status.UNCHANGED
@@ -230,7 +288,8 @@ def import_files(
         student, sheet = standings.students.of(export.who), facts.sheets.get(export.sheet)
         if not (export.file and student and sheet and (student, export.sheet) in rows):
             continue
-        comparison = slots[_slot(student, sheet)]
+        if (comparison := slots.get(_slot(student, sheet))) is None:
+            continue
         is_open = comparison.status in (Status.NEW, Status.WAITING, Status.UNCHANGED)
         if is_open and comparison.sheet.maximum == sheet.maximum:
             line = list(rows[student, export.sheet])

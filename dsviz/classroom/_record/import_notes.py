@@ -10,9 +10,10 @@ from dsviz._prose import counted
 from dsviz.classroom._changes import describe_changes
 from dsviz.classroom._matching import group_advice
 from dsviz.classroom._moodle_files import OVERRIDES
+from dsviz.classroom._points import as_number
 from dsviz.classroom._record.exports import Comparison, Status, scaled, written
 from dsviz.classroom._record.facts import ROSTER, Attempt, Facts, id_of
-from dsviz.classroom._record.standings import Standings
+from dsviz.classroom._record.standings import Standings, State
 from dsviz.classroom._record.students import Student
 from dsviz.classroom.gradebook import Gradebook
 from dsviz.classroom.platforms import CANVAS, MOODLE, Submitter
@@ -58,7 +59,7 @@ class ImportNotes:
                 lines += self._column(book, lab, own)
         for own in elsewhere.values():
             lines += [f"{_heading(own, own[0].sheet.lab, own[0].sheet.heading)}.", *_changes(own)]
-            if own[0].sheet.platform == WORKSHEET and any(one.cell.text for one in own):
+            if own[0].sheet.platform == WORKSHEET:
                 lines.append(_ALLOW_UPDATES)
         new = [one for one in self._comparisons if one.status == Status.NEW]
         if any(one.sheet.platform == MOODLE for one in new):
@@ -104,6 +105,17 @@ class ImportNotes:
         ]
         if absent and lab in book.labs.main:
             yield f"  No matching submission: {'; '.join(absent)}."
+
+    def voided(self) -> Iterator[str]:
+        """Yield the grades that a platform has kept, because no import can empty a cell."""
+        for one in self._comparisons:
+            is_void = one.standing is not None and one.standing.state == State.VOID
+            if is_void and as_number(one.cell.text):
+                yield (
+                    f"{one.student.label} has no attempt left in {one.sheet.lab}, but still has "
+                    f"{one.cell.text} in the column {one.sheet.heading!r}. Clear it there, and "
+                    "pass a new roster, or use decide with --points."
+                )
 
     def problems(self, collected: Sequence[tuple[Submitter, Attempt]], facts: Facts) -> list[str]:
         """Return the submissions whose grades the roster's platform will not get."""

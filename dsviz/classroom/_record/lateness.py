@@ -64,7 +64,7 @@ class Lateness:
         known = {self._work(one) for one in self._stated}
         self.untimed: list[Attempt] = []  # the first copy of each notebook that lacks a time
         for attempt in attempts:
-            if self._work(attempt) not in known and self._needs_a_time(attempt):
+            if self._work(attempt) not in known and self._may_be_late(attempt):
                 self.untimed.append(attempt)
             known.add(self._work(attempt))
         self._supplied: Mapping[str, datetime] = {}
@@ -73,6 +73,13 @@ class Lateness:
 
     def _work(self, attempt: Attempt) -> str:
         return self._students.works.get(attempt.work, attempt.work)
+
+    def _may_be_late(self, attempt: Attempt) -> bool:
+        """Whether it needs a time, and was not yet on the grader's disk at the deadline."""
+        if not self._needs_a_time(attempt):
+            return False
+        deadline = self._deadlines.of(self._students.members(attempt), self._lab)
+        return not deadline or days_late(datetime.fromtimestamp(attempt.seen, UTC), deadline) > 0
 
     def _needs_a_time(self, attempt: Attempt) -> bool:
         if attempt.source == Source.EARLIER_RELEASE:
@@ -96,6 +103,7 @@ class Lateness:
             timing = pair[1]
             is_fixed = timing.fixed_penalty is not None
             is_unknown = timing.is_untimed or (timing.doubt != "" and timing.time is None)
+            is_unknown |= timing.doubt.startswith(_SAME_TIME)  # any other copy corrects it
             return is_unknown, timing.is_late or timing.doubt != "", is_fixed, timing.days
 
         return min(((one, self._timing(one)) for one in copies), key=rank)
@@ -109,7 +117,7 @@ class Lateness:
         if deadline is None:
             return Timing(time, is_late=attempt.is_marked_late)
         if time is None:
-            return self._without_a_time(attempt, deadline)
+            return self._without_a_time(attempt)
         days = days_late(time, deadline)
         timing = Timing(time, days, max(0, time.timestamp() - deadline.timestamp()), days > 0)
         if days:
@@ -158,13 +166,12 @@ class Lateness:
                 return f"{timing.note}. {reason}"
         return "" if self._has_a_rule else f"{timing.note}, and {_NO_RULE}"
 
-    def _without_a_time(self, attempt: Attempt, deadline: datetime) -> Timing:
+    def _without_a_time(self, attempt: Attempt) -> Timing:
         if attempt.source == Source.EARLIER_RELEASE:
             doubt = f"It is late, and {_NO_RULE}" if attempt.penalty is None else ""
             is_late = attempt.is_marked_late or attempt.penalty != 0
             return Timing(is_late=is_late, doubt=doubt, fixed_penalty=attempt.penalty or 0)
-        arrival = datetime.fromtimestamp(attempt.seen, UTC)
-        if not self._needs_a_time(attempt) or not days_late(arrival, deadline):
+        if not self._may_be_late(attempt):
             return Timing()
         if self._is_in_a_later_assignment(attempt):
             note = f"Handed in for the later assignment {attempt.assignment}"
@@ -175,7 +182,7 @@ class Lateness:
             return timing
         if self._supplied:
             count = len({one.batch for one in self.untimed})
-            advice = f"Under [submitted] in course.toml, list a time for each of the {count}"
+            advice = f"Under [submitted] in course.toml, list the times of all {count} attempts"
             return replace(timing, doubt=f"{_SAME_TIME}. {advice}")
         if self._has_a_rule or attempt.source in (Source.TIMESTAMP, Source.EXCHANGE):
             return replace(timing, doubt=f"{note or attempt.why_untimed}. {_SUPPLY}")

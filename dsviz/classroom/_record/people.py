@@ -19,7 +19,7 @@ from dsviz.classroom.roster import _id, _spellings, _words, squashed
 #: By issuer, the ids that a group of identities has. Groups with different ones are two people.
 Marks = dict[object, set[str]]
 
-_ANONYMOUS_NAMES = ("", "participant")
+ANONYMOUS_NAMES = ("", "participant")
 _ROW_NUMBER_DIGITS = 2  # a list may simply number its rows
 _UNIQUE_DIGITS = 5  # a number that is this long identifies a student without the name
 
@@ -177,17 +177,29 @@ def _sections(
     sections: dict[str, str] = {}
     for ids in namesakes.values():
         labs: dict[str, dict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
-        for attempt in (one for id in ids for one in attempts[id] if one.lab and one.folder):
-            labs[attempt.lab][attempt.folder].add(works.get(attempt.work, attempt.work))
+        places = _places({id: identities[id] for id in ids})
+        for id in ids:
+            for attempt in (one for one in attempts[id] if one.lab and one.folder):
+                labs[attempt.lab][places[id]].add(works.get(attempt.work, attempt.work))
         names: dict[str, list[str]] = {}
         for _, folders in sorted(labs.items()):
             names = _distinguishing_words(folders) | names
         for id in ids if names else ():
-            folder = identities[id].folder
+            folder = places[id]
             fitting = [words for words in names.values() if {*words} <= {*_path_words(folder)}]
             best = max(sorted(fitting), key=len, default=_path_words(folder))
             sections[id] = "-".join(names.get(folder, best))
     return sections
+
+
+def _places(namesakes: Mapping[str, Identity]) -> dict[str, str]:
+    """Return each one's download. Two TAs' may have the same name, but not the same section."""
+    places = {}
+    for id, identity in namesakes.items():
+        sections = {one.section for one in namesakes.values() if one.folder == identity.folder}
+        section = identity.section if len(sections - {""}) > 1 else ""
+        places[id] = f"{identity.folder.removesuffix('.zip')} {section}".rstrip()
+    return places
 
 
 def _distinguishing_words(folders: Mapping[str, set[str]]) -> dict[str, list[str]]:
@@ -209,7 +221,7 @@ def _distinguishing_words(folders: Mapping[str, set[str]]) -> dict[str, list[str
 
 
 def _path_words(folder: str) -> list[str]:
-    return re.findall(r"[^\W_]+", folder.removesuffix(".zip"))
+    return re.findall(r"[^\W_]+", folder)
 
 
 def _join_by_other_ids(groups: _Groups, identities: Mapping[str, Identity]) -> None:
@@ -223,11 +235,13 @@ def _join_by_other_ids(groups: _Groups, identities: Mapping[str, Identity]) -> N
 
 def _ids_agree(one: Identity, other: Identity) -> bool:
     shared = {*_other_ids(one)} & {*_other_ids(other)}
+    names = _words(one.name), _words(other.name)
+    if _emails(one) and _emails(other) and not (all(names) and names[0] == names[1]):
+        return False  # a shared address would have joined them already
     numbers = [{id for id in _other_ids(each) if id.isdigit()} for each in (one, other)]
     digits = max((len(id) for id in shared if id.isdigit()), default=0)
     if not digits:
         return not all(numbers) or any(map(_has_keys, (one, other)))
-    names = _words(one.name), _words(other.name)
     if digits >= _UNIQUE_DIGITS or not shared <= numbers[0] or not all(names):
         return True
     return bool(names[0] & names[1]) if digits > _ROW_NUMBER_DIGITS else names[0] == names[1]
@@ -269,7 +283,7 @@ def _join_by_name(groups: _Groups, identities: Mapping[str, Identity]) -> None:
     for id in sorted(members.keys() - listed):
         allowed = listed if id in identified else identified
         names = sorted(
-            {one.name for one in members[id] if squashed(one.name) not in _ANONYMOUS_NAMES}
+            {one.name for one in members[id] if squashed(one.name) not in ANONYMOUS_NAMES}
         )
         folders = [_id(one.label) for one in members[id] if one.folder]
         lookups = {

@@ -299,7 +299,7 @@ class Record:
         try:
             if into is None:
                 self._write_imports(overwritten, pages, derived, written)
-            write_tables(standings, policy, pages, derived)
+            write_tables(standings, exports.excused(self.facts, standings), policy, pages, derived)
             write_reports(standings, policy, self.store, pages, derived)
             self._compare_with_shown(derived, written)
             is_complete = True

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
@@ -200,10 +200,17 @@ def _rivals(
     student: Student, attempts: Sequence[Attempt], rulings: Rulings, students: Students
 ) -> str:
     """Say which different submitters were taken for this one student, or return ""."""
+    valid = [
+        one for one in attempts if students.works.get(one.work, one.work) not in rulings.voided
+    ]
+    if groups := rival_groups(valid):
+        return (
+            f"Your lists of groups have put this student into both {' and '.join(groups)}. Use "
+            "decide to list the attempts, and --void the wrong group's, for this student alone"
+        )
     submitters: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)
-    for one in attempts:
-        is_void = students.works.get(one.work, one.work) in rulings.voided
-        if not (one.is_group or is_void or one.platform == GRADESCOPE):
+    for one in valid:
+        if not (one.is_group or one.platform == GRADESCOPE):
             scope = one.platform, "" if one.platform == CANVAS else one.folder
             submitters[scope][one.key or one.name] = one.label
     labels = max((sorted(own.values()) for own in submitters.values()), key=len, default=[])
@@ -215,11 +222,22 @@ def _rivals(
     )
 
 
+def rival_groups(attempts: Iterable[Attempt]) -> list[str]:
+    """Return the groups of one download that all count a student with these attempts as theirs."""
+    names: dict[str, set[str]] = defaultdict(set)
+    for one in attempts:
+        if one.is_group and one.platform != GRADESCOPE:  # whose export has the members itself
+            names[one.folder].add(one.name)
+    return sorted({name for own in names.values() if len(own) > 1 for name in own})
+
+
 def _with_rulings(scored: Scored, rulings: Rulings, rivals: str) -> Scored:
     if scored.work in rulings.voided:
         return replace(scored, is_void=True, review="")
     if scored.work in rulings.accepted or scored.earned is None:
         return replace(scored, review="")
+    if scored.work in rulings.disputed:
+        return replace(scored, review="Decisions conflict: this attempt is accepted and voided")
     return replace(scored, review=scored.review or rivals)
 
 

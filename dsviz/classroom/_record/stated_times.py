@@ -43,7 +43,7 @@ def read_time(text: str) -> str:
         if _UNAMBIGUOUS.match(text := text.strip()[:_LONGEST]):
             moment = parser.parse(text, tzinfos=_zone)
             return moment.isoformat() if moment.year in _YEARS else ""
-    except (ValueError, OverflowError):
+    except (ValueError, ArithmeticError):
         pass
     return ""
 

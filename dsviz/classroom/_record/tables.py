@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from functools import partial
 from typing import Any
 
+from dsviz.classroom._record.deadlines import Pair
 from dsviz.classroom._record.derived import Derived
+from dsviz.classroom._record.exports import EXCUSED
 from dsviz.classroom._record.facts import digest
 from dsviz.classroom._record.policy import Policy
 from dsviz.classroom._record.standings import Scored, Standings, State
@@ -21,9 +23,11 @@ _MARKS = ("student", "lab", "points", "max", "status", "reason", "file", "feedba
 Rows = Sequence[tuple[dict[str, Any], Scored]]
 
 
-def write_tables(standings: Standings, policy: Policy, pages: Pages, derived: Derived) -> None:
+def write_tables(
+    standings: Standings, excused: Collection[Pair], policy: Policy, pages: Pages, derived: Derived
+) -> None:
     """Write ``grades.csv``, ``marks.csv`` and ``marks.json``, and each attempt's feedback."""
-    derived.put("grades.csv", _csv(overview(standings)))
+    derived.put("grades.csv", _csv(overview(standings, excused)))
     rows, versions = [], []
     for name, standing, scored in distinct_attempts(standings):
         row, version = row_of(name, standing, scored), version_of(scored)
@@ -64,7 +68,7 @@ def _marks(rows: Rows) -> Iterable[Sequence[object]]:
         yield [*map(row.get, _MARKS), "review" if row.get("needs_review") else ""]
 
 
-def overview(standings: Standings) -> list[list[object]]:
+def overview(standings: Standings, excused: Collection[Pair]) -> list[list[object]]:
     """Return a line for each student and a column for each lab, below the labs' maxima."""
     maxima = {one.lab: one.max for one in standings.by_pair.values() if one.lab and one.max}
     labs = sorted(maxima)
@@ -75,9 +79,14 @@ def overview(standings: Standings) -> list[list[object]]:
     for student in standings.students.all:
         own = [standings.by_pair.get((student, lab)) for lab in labs]
         points = [one.points if one else None for one in own]
+        cells = [
+            EXCUSED if (student, lab) in excused else got
+            for lab, got in zip(labs, points, strict=True)
+        ]
+        total = rounded(sum(cell for cell in cells if isinstance(cell, int | float)))
         is_open = [one.lab for one in own if one and one.state in (State.REVIEW, State.NOT_GRADED)]
         who = student.label, student.name, student.id, student.section
-        lines.append([*who, *points, rounded(sum(filter(None, points))), " ".join(is_open)])
+        lines.append([*who, *cells, total, " ".join(is_open)])
     return lines
 
 
