@@ -41,6 +41,7 @@ _HOME = {
     "views": "dsviz",
     "linearizable": "dsviz.check.linearizability",
     "declare_lab": "dsviz.grading._declared.declaration",
+    "hidden_tests": "dsviz.grading._declared.hidden",
     "check": "dsviz.lesson",
     "open_lab": "dsviz.lesson",
     "source": "dsviz.lesson",

@@ -14,3 +14,10 @@ def joined(items: Iterable[object], empty: str = "none", before_last: str = " an
     """Return ``a``, ``a and b`` or ``a, b and c``, in the order given."""
     *first, last = [*map(str, items)] or [empty]
     return f"{', '.join(first)}{before_last}{last}" if first else last
+
+
+def as_markdown(text: str) -> str:
+    """Return Markdown that shows a text as it is, and has no tag, link or formula in it."""
+    # MathJax finds dollar signs in the finished page, but not a pair in different elements.
+    inert = "".join(one if one.isalnum() or one in " ,'" else f"&#{ord(one)};" for one in text)
+    return inert.replace("&#36;", "<span>&#36;</span>")

@@ -61,7 +61,7 @@ def fingerprint(data: bytes) -> str:
 
 def _with_usual_names(data: bytes) -> bytes:
     """Undo the renaming in a notebook that an update has linked to ``-newer`` files."""
-    return re.sub(rb"-newer(?:-\d+)?(?=\.(?:svg|ipynb))", b"", data)
+    return re.sub(rb"-newer(?:-\d+)?(?=\.(?:svg|png|jpe?g|gif|webp|ipynb))", b"", data)
 
 
 def fingerprints() -> dict[str, str]:

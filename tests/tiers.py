@@ -146,6 +146,8 @@ EXTENDED = (
     "tests/classroom/test_term.py::test_other_peoples_code_runs_only_in_the_full_sandbox",
     "tests/classroom/test_private_course.py",
     "tests/classroom/test_own_labs.py",
+    "tests/classroom/test_hidden_tests.py",
+    "tests/classroom/test_leaks.py",
     "tests/classroom/test_edited_labs.py",
     "tests/classroom/test_course_file.py",
     "tests/classroom/test_late_work.py",

@@ -12,6 +12,7 @@ from typing import Any
 
 from dsviz._cells.magics import python_of
 from dsviz._cells.statements import statements
+from dsviz.classroom._regions import MARKER, regions_in
 from dsviz.errors import DsvizError
 from dsviz.grading._declared.labs import is_answer
 from dsviz.grading.lab import Lab, rounded
@@ -55,6 +56,12 @@ def require_gradable(theirs: Notebook, ours: Notebook) -> None:
     )
     names = {name for cell in ours["cells"] for name in _changed_by(cell)}
     edited = [cell for cell in theirs["cells"] if _essence(cell) not in original]
+    untouched = {source_of(cell) for cell in ours["cells"]}
+    marked = [
+        cell
+        for number, cell in enumerate(theirs["cells"], 1)
+        if source_of(cell) not in untouched and regions_in(source_of(cell), number)
+    ]
     stated = _terms("\n".join(source_of(one) for one in edited if one["cell_type"] == "markdown"))
     for cell in ours["cells"]:
         is_text = cell["cell_type"] == "markdown" and GRADED_TEXT.fullmatch(cell["id"])
@@ -65,7 +72,7 @@ def require_gradable(theirs: Notebook, ours: Notebook) -> None:
         if is_reworded and (lost := _terms(source_of(cell)) - stated):
             raise _refusal(cell, f"has lost the number or name {next(iter(lost))}")
     for cell in edited:
-        is_marked = re.search(r"declare_lab\(|### BEGIN", source_of(cell))
+        is_marked = cell in marked or re.search(r"declare_lab\(|### BEGIN", source_of(cell))
         if any(_role(cell)) or is_marked or not our_rules.issuperset(_rules(cell)):
             raise _refusal(cell, "adds a rule, an answer or points")
         if changed := names & _changed_by(cell):
@@ -84,7 +91,9 @@ def _essence(cell: Any) -> tuple[object, ...]:
     about, lines = cell["metadata"], source_of(cell).splitlines()
     if cell["cell_type"] != "code":
         return *source_of(cell).split(), _role(cell)
-    code = filter(None, (_COMMENT.sub("", line).rstrip() for line in lines))
+    code = filter(
+        None, ((line if MARKER.search(line) else _COMMENT.sub("", line)).rstrip() for line in lines)
+    )
     name = about.get("nbgrader", {}).get("grade_id") if any(_role(cell)) else ""
     tags = {"starter", "design"}.intersection(about.get("tags", ()))
     return *code, name, _role(cell), *sorted(tags), *about.get("stub", ())

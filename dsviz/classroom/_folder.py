@@ -5,11 +5,13 @@ import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from copy import deepcopy
+from dataclasses import replace
 from functools import cache, partial
 from pathlib import Path
 
 from dsviz.classroom import _edits
 from dsviz.classroom._edits import KERNEL, Notebook
+from dsviz.classroom._pictures import other_files, pictures_of
 from dsviz.classroom._term import FILE, Term
 from dsviz.classroom.course import SECRET, secret_in
 from dsviz.content._installation import notebooks_of, require_full_package
@@ -17,13 +19,22 @@ from dsviz.content._paths import class_data
 from dsviz.content._steps import is_problem
 from dsviz.errors import DsvizError
 from dsviz.grading._declared.declaration import VERSION, with_place
+from dsviz.grading._declared.hidden import Hidden
 from dsviz.grading._declared.labs import custom_of, customized
 from dsviz.grading._lab_data.custom import Custom
 from dsviz.grading._search.judging import thorough_lab
 from dsviz.grading.grade import grade
 from dsviz.grading.lab import COURSE_LABS, Lab, all_labs, our_lab, table
 from dsviz.grading.sandbox._threads import practice_nursery
-from dsviz.grading.submission import Submission, content_of, notebook_of, source_of
+from dsviz.grading.sandbox._visible import require_out_of_sight
+from dsviz.grading.submission import (
+    Submission,
+    content_of,
+    notebook_of,
+    outline_of,
+    source_of,
+    submitted,
+)
 from dsviz.grading.variant import variant
 
 EXAMPLE = Path(__file__).parent / "templates/example_lab.txt"
@@ -41,6 +52,7 @@ class Course:
 
     def __init__(self, root: Path, source: str = "source", file: str = FILE) -> None:
         require_full_package("a course folder")
+        require_out_of_sight(root)
         self.root, self._source, self._ours = root, root / source, [*all_labs()]
         folders = sorted(one.name for one in self._source.glob("[!.]*") if one.is_dir())
         self.own = [name for name in folders if name not in self._ours]
@@ -59,6 +71,7 @@ class Course:
     def handout(self, slug: str) -> Notebook | None:
         """Return a lab for the student package, or None if ours is the same."""
         master = self.master(slug)
+        self.pictures(slug)
         if slug in self._ours:
             ours = _ours(slug)
             if _edits.digest(self._read(slug)[1]) in {_edits.digest(ours), *_edits.released()}:
@@ -76,14 +89,38 @@ class Course:
         with self._about(slug):
             return cut(master)
 
+    def pictures(self, slug: str) -> dict[str, Path]:
+        """Return the files that a lab's text shows. Its folder must have no others."""
+        folder, master = self._source / slug, self._read(slug)[1]
+        with self._about(slug):
+            pictures = pictures_of(master, folder)
+            if others := other_files(folder, {f"{slug}.ipynb", *pictures}):
+                raise DsvizError(
+                    f"students would get {others[0]}, which may have the solution. Move it out of "
+                    f"this folder, which is only for {slug}.ipynb and the pictures that it shows"
+                )
+        return pictures
+
+    def require_ready(self, slug: str) -> None:
+        """Make sure that a lab may be handed out: it leaks nothing, and its grades are right."""
+        self.pictures(slug)
+        lab = self.lab(slug)
+        if isinstance(lab._hidden_runs, Hidden):
+            with self._about(slug):
+                _require_failures(lab._hidden_runs, self._with_secret(lab).hidden_seeds[-1])
+        self.try_out(slug)
+
+    def _with_secret(self, lab: Lab) -> Lab:
+        secret = self.root / SECRET
+        return variant(lab, secret_in(secret)) if secret.exists() else lab
+
     def try_out(self, slug: str, thorough: bool = True) -> None:
         """Make sure that a declared lab's solution gets every point, and the blank lab fails."""
         if not (lab := self.lab(slug)).is_declared:
             return
         print(f"Trying {slug} with the grader.", file=sys.stderr, flush=True)
         with self._about(slug):
-            if (secret := self.root / SECRET).exists():
-                lab = variant(lab, secret_in(secret))
+            lab = self._with_secret(lab)
             run = partial(grade, _start=practice_nursery)
             if run(Submission(lab, dict(lab._custom.blank))).passed:
                 raise DsvizError("the students' version passes, so it still contains the solution")
@@ -103,8 +140,9 @@ class Course:
     def _checked(self, slug: str) -> tuple[Lab, Notebook]:
         path = self._source / slug / f"{slug}.ipynb"
         with self._about(slug):
-            self._require_one_notebook(path)
             if slug not in self._ours:
+                if problem := why_no_name(slug):
+                    raise DsvizError(problem)
                 from dsviz.classroom._own_labs import completed  # it imports nbgrader
 
                 master = _read(path)
@@ -119,17 +157,17 @@ class Course:
                 master.metadata.dsviz.course = {"version": VERSION, "weights": custom.weights}
             return customized(slug, custom), master
 
-    def _require_one_notebook(self, path: Path) -> None:
-        """nbgrader hands out every file in the folder, and would grade no other notebook."""
-        is_own = path.stem not in self._ours
-        if is_own and (problem := why_no_name(path.stem)):
-            raise DsvizError(problem)
-        others = path.parent.glob("[!.]*" if is_own else "[!.]*.ipynb*")
-        if other := min({*others} - {path, path.with_name("__pycache__")}, default=None):
+
+def _require_failures(hidden: Hidden, seed: int) -> None:
+    """Say how each wrong answer fails, because a typo in it would make it fail too."""
+    for name, failure in hidden.failures(seed):
+        if not failure:
             raise DsvizError(
-                f"a lab is the one notebook {path.name}, so the grader cannot use {other.name}; "
-                'see "A lab of your own" in docs/own-course.md'
+                f"the wrong answer {name} passes, so students with that bug would too. Add a "
+                "hidden scenario that breaks it, or raise the `budget`; if it is correct after "
+                'all, delete it. See "Hidden tests" in docs/own-lab-grading.md'
             )
+        print(f"{name} fails, as it should: {failure}", file=sys.stderr, flush=True)
 
 
 def why_no_name(name: str) -> str:
@@ -208,4 +246,10 @@ def course_in(folder: Path, file: str = FILE, or_package: bool = False) -> Itera
 
 def _packaged(slug: str) -> Callable[[], Lab]:
     path = notebooks_of("labs") / slug / f"{slug}.ipynb"
-    return cache(lambda: customized(slug, custom_of(notebook_of(path.read_bytes(), path))))
+
+    def read() -> Lab:
+        handout = notebook_of(path.read_bytes(), path)
+        blank = submitted(handout, outline_of(handout)).cells if custom_of(handout).measured else {}
+        return customized(slug, replace(custom_of(handout), blank=blank))
+
+    return cache(read)

@@ -11,6 +11,8 @@ from nbgrader.converters import NbGraderException
 from nbgrader.exchange.default import ExchangeReleaseAssignment
 
 from dsviz.classroom._folder import Course, CourseError, use
+from dsviz.classroom._nbgrader_cells import follow_answer_cells
+from dsviz.classroom._pictures import other_files
 from dsviz.errors import DsvizError
 from dsviz.grading._declared.labs import is_answer
 
@@ -41,11 +43,14 @@ class HandoutExporter(NotebookExporter):
         with refusing(self.log, "generated"):
             self._course = course_of(converter.coursedir)
             for folder in converter.assignments:
-                self._course.try_out(Path(folder).name)
+                self._course.require_ready(Path(folder).name)
 
     def from_filename(self, filename: str, resources: Any = None, **kw: Any) -> Any:
         """Convert the course's version of a notebook in ``source/``."""
         master = self._course.master(Path(filename).stem)
+        converter: Any = self.parent
+        if Path(filename).stem in self._course.own and not converter.no_database:
+            follow_answer_cells(converter.coursedir.db_url, Path(filename).stem, master)
         return self.from_notebook_node(master, resources, **kw)  # type: ignore[no-untyped-call]
 
 
@@ -58,12 +63,13 @@ class ReleaseAssignment(ExchangeReleaseAssignment):  # type: ignore[misc]
         slug = self.coursedir.assignment_id
         try:
             course = course_of(self.coursedir)
-            course.try_out(slug)
-            master = course.master(slug)
+            course.require_ready(slug)
+            master, pictures = course.master(slug), course.pictures(slug)
         except (DsvizError, CourseError) as error:
             self.fail(f"Nothing was released: {error}")
         made = nbformat.read(Path(self.src_path, f"{slug}.ipynb"), as_version=4)
         texts = {cell.source for cell in master.cells if not is_answer(cell)}
         is_current = made.metadata.get("dsviz") == master.metadata.dsviz
+        is_current &= not other_files(Path(self.src_path), {f"{slug}.ipynb", *pictures})
         if not (is_current and texts <= {cell.source for cell in made.cells}):
             self.fail(f"{slug} has changed. Run `nbgrader generate_assignment {slug} --force`.")

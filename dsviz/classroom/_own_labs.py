@@ -4,6 +4,7 @@ import ast
 import json
 import re
 from collections.abc import Mapping
+from copy import deepcopy
 from typing import Any
 
 import nbformat
@@ -12,9 +13,12 @@ from nbformat.v4 import new_code_cell, new_markdown_cell
 from dsviz._cells.magics import python_of
 from dsviz._cells.side_effects import with_side_effects
 from dsviz._cells.statements import Statement, needed, statements
-from dsviz._prose import counted
-from dsviz.classroom._edits import HIDDEN, Notebook, digest, points_in
+from dsviz._prose import as_markdown, counted
+from dsviz.classroom._cutting import remove_private_parts
+from dsviz.classroom._edits import HIDDEN, Notebook, digest
+from dsviz.classroom._hidden_cells import calls, hidden_program, with_result_named
 from dsviz.errors import DsvizError, listed
+from dsviz.grading._declared.credit import WITH_FAULTS, WITHOUT_FAULTS
 from dsviz.grading._declared.declaration import VARIABLE, VERSION, declared_by
 from dsviz.grading._declared.labs import SET_UP, is_answer, program_of
 from dsviz.grading._declared.measuring import measured
@@ -26,14 +30,19 @@ from dsviz.grading.release import cut
 from dsviz.grading.source import compiled, executed, first_error
 from dsviz.grading.submission import submitted
 
-_MARKER = re.compile(r"(?im)^ *#+ *((BEGIN|END) *SOL.*|[A-Z]+ (?-i:SOLUTION) *$)")
 _GRADING = """\
 ## How this lab is graded
 
 {rules}
 
-Code that breaks rule {progress} or {errors} gets no points. Breaking any other rule costs its \
-points, and you then get at most {most} of {total}.
+You pass only if you keep every rule, and then get all {total} points. Otherwise:
+
+- **If your code fails only in runs with faults,** a rule that it keeps gives {with_faults.holds}% \
+of its points, and any other {with_faults.fails}%.
+- **If it fails in a run without faults,** they give {without.holds}% and {without.fails}%, \
+multiplied by the share of the operations that succeed.
+
+Breaking rule {progress} or {errors} counts as breaking all the others.
 
 {faults} After the last fault, your nodes have at least {recovery:,} ms to recover.
 
@@ -53,12 +62,12 @@ def completed(slug: str, notebook: Notebook) -> Custom:
 
     This runs the declaration and the solution. Raises DsvizError, and what their code raises.
     """
+    whole = deepcopy(notebook)
+    hidden_lines = remove_private_parts(notebook)
     _mark_cells(notebook)
     handout = cut(notebook)
-    if left := _MARKER.search("\n".join(cell.source for cell in handout.cells)):
-        raise DsvizError(f"the marker {left[0].strip()!r} is misspelled, or lacks its partner")
     program = program_of(handout)
-    _require_no_solution(notebook, program)
+    _require_nothing_private(whole, program)
     declaration = declared_by(program)
     answers = [cell for cell in notebook.cells if is_answer(cell)]
     homes = {name: cell.id for cell in answers for name in _defined_in(cell)}
@@ -80,10 +89,13 @@ def completed(slug: str, notebook: Notebook) -> Custom:
     found = json.loads(json.dumps(found))  # as it is read back from the notebook
     if title == slug:
         notebook.cells.insert(0, new_markdown_cell(f"# {slug}", id="dsviz-title"))
+    # Not even an empty cell is left where the hidden tests were.
+    notebook.cells = [cell for cell in notebook.cells if cell.source.strip() or is_answer(cell)]
     notebook.cells += _ending(slug, declaration.points, found, Rules(declaration, found))
-    course = {"version": VERSION, "measured": found}
+    hidden = hidden_program(whole, hidden_lines, declaration.classes)
+    course = {"version": VERSION, "measured": found} | ({"hidden_tests": True} if hidden else {})
     notebook.metadata.dsviz = nbformat.from_dict({"lab": slug, "course": course})
-    return Custom({}, program, found, solution.cells, submitted(handout, outline).cells)
+    return Custom({}, program, found, solution.cells, submitted(handout, outline).cells, hidden)
 
 
 def _parts(cell: Any) -> list[Statement]:
@@ -97,23 +109,22 @@ def _defined_in(cell: Any) -> list[str]:
 
 def _mark_cells(notebook: Notebook) -> None:
     """Name each answer after what it defines, because a copied cell keeps its grade id."""
-    declares = [(c, s) for c in notebook.cells for s in _parts(c) if _is_declaration(s.node)]
+    declares = [(c, s) for c in notebook.cells for s in _parts(c) if calls(s, "declare_lab")]
     if len(declares) != 1:
         raise DsvizError(
             f"it has {counted(len(declares), 'call')} of declare_lab, but the grader needs one, at "
             'the top level of a cell; see "A lab of your own" in docs/own-course.md'
         )
-    if graded := points_in(notebook):
-        raise DsvizError(f"only declare_lab gives points, so unmark the cell {min(graded)!r}")
     notebook.metadata.pop("dsviz", None)
     (home, call), ids = declares[0], set[str]()
     for number, cell in enumerate(notebook.cells, 1):
         is_solution = is_answer(cell) or "BEGIN SOLUTION" in cell.source
         is_locked = cell.metadata.pop("nbgrader", {}).get("locked") or cell is home
-        if is_solution and (cell.cell_type != "code" or cell is home):
-            raise DsvizError(f"cell {number} cannot be a solution, because students must read it")
-        if cell.source.count("BEGIN SOLUTION") > cell.source.count("END SOLUTION"):
-            raise DsvizError(f"cell {number} has a `### BEGIN SOLUTION` without its END")
+        if is_solution and cell is home:
+            raise DsvizError(
+                f"cell {number} declares the lab, which students must read, and has a solution "
+                "too; move the call of declare_lab to a new cell below it"
+            )
         if is_solution:
             name = re.sub(r"[^a-z0-9]+", "-", "".join(["answer-", *_defined_in(cell)[:1]]).lower())
             cell.id = name[:60] if name[:60] not in ids else f"answer-{number}"
@@ -121,25 +132,19 @@ def _mark_cells(notebook: Notebook) -> None:
             ids.add(cell.id)
         elif is_locked:
             cell.metadata.update(editable=False, deletable=False)
-    lines = python_of(home.source).split("\n")
-    lines[call.lines[0]] = re.sub(r"^(\w+ *= *)?", f"{VARIABLE} = ", lines[call.lines[0]], count=1)
-    home.source = "\n".join(lines)
+    home.source = with_result_named(python_of(home.source), call, VARIABLE)
 
 
-def _is_declaration(node: ast.stmt) -> bool:
-    call = getattr(node, "value", None)
-    return isinstance(call, ast.Call) and ast.unparse(call.func).endswith("declare_lab")
-
-
-def _require_no_solution(notebook: Notebook, program: Mapping[str, str]) -> None:
-    """A check might use a name of the solution only once it has found a violation."""
+def _require_nothing_private(whole: Notebook, program: Mapping[str, str]) -> None:
+    """A check might use a private name only once it has found a violation."""
     parts = with_side_effects([one for source in program.values() for one in statements(source)])
     undefined = needed([VARIABLE], parts)[1].difference(*(one.binds for one in parts))
-    answers = (one for cell in notebook.cells if is_answer(cell) for one in _parts(cell))
-    if used := undefined & {name for one in answers for name in one.binds}:
+    private = (one for cell in whole.cells for one in _parts(cell))
+    if used := undefined & {name for one in private for name in one.binds}:
         raise DsvizError(
-            f"the declaration uses {listed(used)} from a solution cell, but has to run without the "
-            "solution; take the students' classes as parameters, and move the rest to another cell"
+            f"the declaration uses {listed(used)} from a solution cell or from hidden tests, but "
+            "has to run without them; take the students' classes as parameters, and move only "
+            "what students may read to another cell"
         )
 
 
@@ -151,12 +156,15 @@ def _nbgrader(id: str, **flags: Any) -> dict[str, Any]:
 
 def _ending(slug: str, points: Mapping[str, int], found: dict[str, Any], rules: Rules) -> list[Any]:
     total, classes = sum(points.values()), ", ".join(found["classes"])
-    items = [f"**{name}** ({counted(worth, 'point')})" for name, worth in points.items()]
+    items = [
+        f"**{as_markdown(name)}** ({counted(worth, 'point')})" for name, worth in points.items()
+    ]
     items += [f"**{PROGRESS}:** the same operations succeed as with the instructor's solution"]
     items += ["**no errors:** no handler raises an exception"]
     grading = _GRADING.format(
         rules="\n".join(f"{number}. {item}" for number, item in enumerate(items, 1)),
-        progress=len(items) - 1, errors=len(items), most=passing(total) - 1, total=total,
+        progress=len(items) - 1, errors=len(items), total=total,
+        with_faults=WITH_FAULTS, without=WITHOUT_FAULTS,
         faults=rules.allowed, recovery=rules.recovery,
     )  # fmt: skip
     opening = (

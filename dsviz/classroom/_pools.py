@@ -1,4 +1,7 @@
-"""Question pools for learning platforms: QTI 1.2 for Canvas, and Moodle's XML."""
+"""Question pools for learning platforms: QTI 1.2 for Canvas, and Moodle's XML.
+
+They have no solutions and no feedback, which a platform may show before everyone has finished.
+"""
 
 from __future__ import annotations
 
@@ -51,15 +54,12 @@ def _raw(html: str, attributes: str = "") -> str:
 def _text2qti(question: Question, number: int) -> Iterator[str]:
     # It refuses equal prompts, which the shared kinds have with different options.
     yield "1. " + _raw(_prompt(question), f' data-variant="{number}"')
-    yield f"... {_raw(question.solution)}"
     if question.form == "number":
         yield f"= {question.key}"
     for place, option in enumerate(question.options):
         is_right = place in question.chosen(question.key)
         marks = ("a)", "*a)") if question.form == "one" else ("[ ]", "[*]")
         yield f"{marks[is_right]} {_raw(inline(option))}"
-        if option in question.feedback:
-            yield f"... {_raw(question.feedback[option])}"
 
 
 def moodle(title: str, pools: Pools) -> bytes:
@@ -86,7 +86,6 @@ def _add_question(quiz: ET.Element, name: str, points: int, question: Question) 
     element = ET.SubElement(quiz, "question", type="numerical" if is_number else "multichoice")
     _add_text(element, "name", name)
     _add_text(element, "questiontext", _prompt(question), format="html")
-    _add_text(element, "generalfeedback", question.solution, format="html")
     settings = {"defaultgrade": str(points), "penalty": "0"}
     if not is_number:
         single = str(question.form == "one").lower()
@@ -94,15 +93,11 @@ def _add_question(quiz: ET.Element, name: str, points: int, question: Question) 
     for tag, value in settings.items():
         ET.SubElement(element, tag).text = value
     if is_number:
-        for number, feedback in {question.key: "", **question.feedback}.items():
-            fraction = "100" if number == question.key else "0"
-            answer = _add_text(element, "answer", str(number), fraction=fraction)
-            ET.SubElement(answer, "tolerance").text = "0"
-            _add_text(answer, "feedback", feedback, format="html")
+        answer = _add_text(element, "answer", str(question.key), fraction="100")
+        ET.SubElement(answer, "tolerance").text = "0"
     right = question.chosen(question.key)
     for place, option in enumerate(question.options):
         # Moodle accepts only certain fractions, which include 100/n to five decimals.
         share = f"{100 / len(right):.5f}".rstrip("0").rstrip(".")
         fraction = share if place in right else "0" if question.form == "one" else "-100"
-        answer = _add_text(element, "answer", inline(option), fraction=fraction, format="html")
-        _add_text(answer, "feedback", question.feedback.get(option, ""), format="html")
+        _add_text(element, "answer", inline(option), fraction=fraction, format="html")

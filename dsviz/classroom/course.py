@@ -8,6 +8,7 @@ from dsviz._files import new_folder, write_atomically
 from dsviz.content._installation import notebooks_of, require_full_package
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
+from dsviz.grading.sandbox._visible import require_out_of_sight
 from dsviz.grading.variant import make_secret, read_secret
 
 ROOT = notebooks_of("solutions").parent
@@ -80,6 +81,7 @@ COMMANDS = {
 
 def secret_in(path: Path) -> str:
     """Return the secret of a course, also when an editor has put a byte-order mark before it."""
+    require_out_of_sight(path)
     return read_secret(path).removeprefix("\ufeff")
 
 

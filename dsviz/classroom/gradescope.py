@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from dsviz.grading._feedback.report import Report
+from dsviz.grading._lab_data.custom import NO_HIDDEN_TESTS
 from dsviz.grading.lab import lab_named
 
 _LATER = {"visibility": "after_due_date"}
@@ -24,6 +25,8 @@ def results_json(row: Mapping[str, Any], warning: str = "") -> bytes:
         lines = [f"Not graded: {row['reason']}. The score of 0 is not a grade."]
     else:
         lines = ["The score and the hidden checks are shown after the due date."] * bool(hidden)
+        if NO_HIDDEN_TESTS in row["notes"]:
+            lines.append(f"{NO_HIDDEN_TESTS.capitalize()}.")
         tests.insert(0, {"name": "Summary", "output": _summary(row), **_LATER})
     if row.get("needs_review"):
         lines.insert(0, "This score is not final: an instructor has to review it by hand.")

@@ -36,6 +36,7 @@ from traitlets import Bool, Unicode
 
 from dsviz.classroom import _nbgrader_course as own_course
 from dsviz.classroom._edits import graded_cells, points_in
+from dsviz.classroom._nbgrader_cells import follow_answer_cells
 from dsviz.classroom._nbgrader_copies import (
     fill_cells,
     in_utc,
@@ -150,6 +151,8 @@ class SubmissionExporter(NotebookExporter):
                 if course.term and slug in course.term.due:
                     generated[slug].duedate = in_utc(course.term.due[slug])
             book.db.commit()
+        for slug in {folder.name for folder in self._folders} & {*course.own}:
+            follow_answer_cells(self.parent.coursedir.db_url, slug, course.master(slug))
 
     def _preview_of(self, record: Record) -> Record:
         self.log.warning("These grades are a preview, which `nbgrader export` leaves out.")

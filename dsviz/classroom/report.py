@@ -15,6 +15,7 @@ from typing import Any
 
 import jinja2
 
+from dsviz._prose import as_markdown
 from dsviz.classroom._record.derived import Derived
 from dsviz.classroom._record.facts import digest
 from dsviz.classroom._record.policy import Policy
@@ -203,7 +204,7 @@ class _Section:
 def rule_texts(slug: str) -> dict[int, str]:
     """Return the Markdown of a lab's numbered rules."""
     if (lab := lab_named(slug)).is_declared:
-        return titles(lab)
+        return {number: as_markdown(name) for number, name in titles(lab).items()}
     notebook = json.loads((notebooks_of("labs") / slug / f"{slug}.ipynb").read_text("utf-8"))
     text = "\n\n".join(source_of(c) for c in notebook["cells"] if c["cell_type"] == "markdown")
     section = text.partition("## The rules")[2].partition("\n## ")[0]

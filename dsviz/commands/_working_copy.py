@@ -22,7 +22,7 @@ from dsviz.commands._releases import DIGITS, cells, checksum, closest_release, c
 from dsviz.errors import DsvizError
 
 MANIFEST = ".dsviz-course.json"
-_FIGURE = re.compile(rb"(?<=\]\()[\w./-]+\.svg(?=\))")
+_FIGURE = re.compile(rb"(?<=\]\()[\w./-]+\.(?:svg|png|jpe?g|gif|webp)(?=\))")
 
 
 class Source(NamedTuple):
@@ -175,7 +175,7 @@ class WorkingCopy:
         files: list[tuple[Path, Source, bytes]] = []
         figures = {}
         for source in sources:
-            if source.name.endswith(".svg"):
+            if not source.name.endswith(".ipynb"):
                 figures[self.folder / source.name] = self._place_figure(source, in_use)
                 files.append((figures[self.folder / source.name], source, source.data))
         for source in sources:

@@ -24,12 +24,12 @@ from dsviz.commands._working_copy import (
     located,
     renamed_lab,
 )
-from dsviz.content._installation import notebooks_of, require_full_package
+from dsviz.content._installation import PICTURES, notebooks_of, require_full_package
 from dsviz.errors import DsvizError, _abridged, listed
 from dsviz.trust import sign_notebooks
 
 START = "course/00-start-here.ipynb"
-COPIED = (".ipynb", ".svg")  # notebooks and their figures
+COPIED = (".ipynb", *PICTURES)  # notebooks and their figures
 #: JupyterLab's short names for the settings that have a default in `_settings`.
 _ALIASES = {"ip": "ServerApp.ip", "notebook-dir": "ServerApp.root_dir"}
 
@@ -62,7 +62,7 @@ def _sources_in(part: str) -> Iterator[Source]:
     is_listed = part != "solutions" and root.is_relative_to(shipped.ROOT)
     changed = _clone.changed(root.parent)
     for path in sorted(root.rglob("*")):
-        if path.suffix in COPIED and ".ipynb_checkpoints" not in path.parts:
+        if path.suffix.lower() in COPIED and ".ipynb_checkpoints" not in path.parts:
             name, data = f"{part}/{path.relative_to(root).as_posix()}", path.read_bytes()
             is_checked = is_listed and path.suffix == ".ipynb"
             yield Source(

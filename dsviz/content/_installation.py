@@ -8,6 +8,7 @@ from dsviz import __version__
 from dsviz.errors import DsvizError
 
 PACKAGE = Path(__file__).resolve().parents[1]
+PICTURES = (".svg", ".png", ".jpg", ".jpeg", ".gif", ".webp")  # that a notebook may show
 STUDENT = "+student"  # ends the version of a package built by `dsviz.student_package`
 
 

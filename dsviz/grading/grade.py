@@ -9,9 +9,11 @@ from typing import Any
 
 from dsviz.errors import DsvizError
 from dsviz.grading._checking.scoring import scored
+from dsviz.grading._declared.credit import declared_result
 from dsviz.grading._diagnosis.blame import Blame, with_classes
 from dsviz.grading._feedback.first_step import with_first_step
 from dsviz.grading._feedback.reporter import Reporter
+from dsviz.grading._lab_data.custom import NO_HIDDEN_TESTS
 from dsviz.grading._notebook.python_version import refuse_if_too_new
 from dsviz.grading._search.judging import with_search, with_shared_search
 from dsviz.grading.kit import packed
@@ -68,11 +70,15 @@ def grade(
             told = with_first_step(lab, marks, bench.mark)
         # For its credit, a step only has to pass or fail.
         with Bench(submission, runs, explain=False, _start=_start) as bench:
-            result = scored(lab, told, answered, bench.mark)
+            if lab.is_declared:
+                result = declared_result(submission, told, runs, bench.mark)
+            else:
+                result = scored(lab, told, answered, bench.mark)
     refuse_if_too_new(submission.written, result)
     warnings = tuple(one.headline for one in submission._replacements)
-    notes = submission.notes + result.notes
-    if unclear := next((one for one in result.marks if one._needs_review), None):
+    notes = submission.notes + result.notes + (NO_HIDDEN_TESTS,) * lab._custom.lacks_hidden
+    unclear = next((one for one in result.marks if one._needs_review), None)
+    if unclear and not lab.is_declared:  # an instructor can review it, and repair the check
         _refuse_if_our_bug(lab, unclear)
     if unclear or result._is_incomplete:
         reason = _REVIEW if unclear else _INCOMPLETE

@@ -55,11 +55,11 @@ class ClearLabSolutions(ClearSolutions):
             return True
         blank = blanked(cell.source) if cell.cell_type == "code" else None
         is_cut = blank is not None or super()._replace_solution_region(cell, language)
-        cell.source = blank or _definable(cell.source)
+        cell.source = blank or definable(cell.source)
         return is_cut
 
 
-def _definable(source: str) -> str:
+def definable(source: str) -> str:
     """Return a cell whose classes can be defined, even if whole methods were cut out."""
     lines = source.split("\n")
     for node in (one.node for one in statements(source) if isinstance(one.node, ast.ClassDef)):

@@ -69,7 +69,8 @@ def _of_edition(edition: Edition) -> dict[str, bytes]:
     """Return a class's files. Its labs are on the list too, or JupyterLab would not trust them."""
     own = {name: shipped.fingerprint(data) for name, data in edition.labs.items()}
     listed = sorted((shipped.fingerprints() | own).items())
-    return {f"dsviz/notebooks/{name}": data for name, data in edition.labs.items()} | {
+    files = edition.labs | edition.pictures
+    return {f"dsviz/notebooks/{name}": data for name, data in files.items()} | {
         _name(shipped.LIST.resolve()): "".join(f"{one}  {name}\n" for name, one in listed).encode(),
         f"dsviz/{CLASS.name}": json.dumps(edition.data, indent=1).encode(),
     }

@@ -15,10 +15,14 @@ from dsviz.grading.submission import source_of
 
 @dataclass(frozen=True)
 class Edition:
-    """`labs` has the changed and the added notebooks by their paths, and `data` the term."""
+    """`labs` has the changed and the added notebooks, and `pictures` what they show, by path.
+
+    `data` has the term.
+    """
 
     labs: dict[str, bytes] = field(default_factory=dict)
     data: dict[str, Any] = field(default_factory=dict)
+    pictures: dict[str, bytes] = field(default_factory=dict)
 
 
 def edition_in(folder: Path, file: str = FILE) -> Edition:
@@ -36,7 +40,7 @@ def _edition(course: Course) -> Edition:
     handouts = {slug: course.handout(slug) for slug in course.names if slug not in unlisted}
     changed = {slug: notebook for slug, notebook in handouts.items() if notebook}
     for slug in changed:
-        course.try_out(slug)
+        course.require_ready(slug)
 
     def lab(slug: str) -> dict[str, Any]:
         ours = notebooks_of("labs") / slug / f"{slug}.ipynb"
@@ -53,4 +57,9 @@ def _edition(course: Course) -> Edition:
         "labs": [*changed],
     }
     texts = {f"labs/{s}/{s}.ipynb": json.dumps(one, indent=1) + "\n" for s, one in changed.items()}
-    return Edition({name: text.encode() for name, text in texts.items()}, data)
+    pictures = {
+        f"labs/{slug}/{name}": path.read_bytes()
+        for slug in changed
+        for name, path in course.pictures(slug).items()
+    }
+    return Edition({name: text.encode() for name, text in texts.items()}, data, pictures)

@@ -14,6 +14,7 @@ from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 
 from dsviz import shipped
+from dsviz.classroom._pictures import with_attachments_inlined
 from dsviz.content import concepts
 from dsviz.errors import DsvizError
 from dsviz.student_package.build import write_wheel
@@ -121,6 +122,7 @@ def _write_site(
 
     def convert(path: Path) -> tuple[_Converted, bool]:
         changed = edition.labs.get(path.relative_to(ROOT).as_posix())
+        changed = changed and with_attachments_inlined(changed)
         return cache.get(_address(path), _convert, path, changed)
 
     converted = threads.map(convert, notebooks)
@@ -141,6 +143,9 @@ def _write_site(
         copy = folder / figure.relative_to(ROOT)
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(figure, copy)
+    for name, picture in edition.pictures.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(picture)
     pages = [front, *lessons, *sheets, glossary, _accessibility_page()]
     if labs := [page for page in lessons if page.address.startswith("labs/")]:
         pages.append(labs_page(labs, package))

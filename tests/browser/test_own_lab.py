@@ -38,7 +38,7 @@ def test_check_search_and_grade_in_jupyterlab(open_notebook, course):
     expect(results.first).to_have_attribute("data-status", "failed")
     expect(page.locator(".ds-player")).to_have_count(2)
     page.get_by_role("button", name="Save and grade").click()
-    expect(page.get_by_label("Your grade")).to_contain_text("2 of 10 points", timeout=120_000)
+    expect(page.get_by_label("Your grade")).to_contain_text("3.7 of 10 points", timeout=120_000)
     assert page.errors == []
 
 

@@ -29,7 +29,9 @@ REFUSES_LATER = STORE.replace(
 
 @pytest.fixture
 def course(tmp_path, monkeypatch):
+    """The example without its hidden tests, which must not stand in for the search here."""
     monkeypatch.chdir(new_course(tmp_path / "fall"))
+    edit(Path(), OWN, lambda notebook, _: notebook.cells.pop())
     return Path()
 
 
@@ -61,7 +63,7 @@ def refusal(course, thorough=False):
 def test_another_right_design_gets_every_point_and_the_search_finds_a_bug(course, grade):
     assert grade(with_store(course, STORE))["points"] == 10
     result = grade(with_store(course, NO_SYNC))
-    assert points(result) == {"linearizable": 0, "never refuses": 2}
+    assert points(result) == {"linearizable": 2.4, "never refuses": 1.3}
     assert "power" in json.dumps(result)
 
 
@@ -80,7 +82,7 @@ def test_a_bug_that_only_the_search_finds_costs_its_own_check(course, grade, old
     lab, classes = Course(course).lab(OWN), {"Node": Node}
     exec(STORE.replace(old, new), classes)
     assert run_check(lab, lab.checks[0], {"Store": classes["Store"]}, hidden=False).holds
-    assert points(grade(text)) == {"linearizable": 0, "never refuses": 2}
+    assert points(grade(text)) == {"linearizable": 2.4, "never refuses": 1.3}
 
 
 @pytest.mark.parametrize(
@@ -121,25 +123,52 @@ def test_one_search_finds_the_violations_of_both_checks(course, grade):
         "        if self.began > 0 and msg.key == 'y':\n"
         "            return self.reply(msg, 'fail')\n",
     ).replace("def on_start(self):\n", "def on_start(self):\n        self.began = self.now\n")
-    assert points(grade(with_store(course, refuses))) == {"linearizable": 0, "never refuses": 0}
+    assert points(grade(with_store(course, refuses))) == {"linearizable": 2.4, "never refuses": 0.6}
 
 
 def test_a_broken_rule_cannot_pass_however_little_it_is_worth(course, grade, capsys):
     rewrite(course, OWN, '8, "never refuses": 2', '1, "never refuses": 19')
     result = grade(with_store(course, NO_SYNC))
-    assert (result["points"], result["max"], result["passed"]) == (13, 20, False)
+    assert (result["points"], result["max"], result["passed"]) == (12.65, 20, False)
     put(course, {"in/ada/store.ipynb": with_store(course, NO_SYNC)})
     assert main(["grade", "in", "--quick", "--jobs", "1"]) == 0
     line = capsys.readouterr().out.splitlines()[0]
-    assert ("13/20  rule 1 is broken" in line, "at most" in line) == (True, False)
+    assert ("12.65/20  rule 1 is broken" in line, "at most" in line) == (True, False)
 
 
 @pytest.mark.parametrize("instead", ["pass", 'self.reply(msg, "fail")'])
 def test_doing_nothing_earns_nothing(course, grade, instead):
-    result = grade(with_store(course, STORE.replace('self.reply(msg, "ok")', instead)))
+    result = grade(with_store(course, re.sub(r"self\.reply.*", instead, STORE)))
     assert result["points"] == 0
     assert PROGRESS in json.dumps(result)
     assert "Store.on_write" in result["checks"][0]["report"]["events"][-1]
+
+
+def test_better_work_gets_more_points(course, grade):
+    raises_later = STORE.replace("self.disk.sync()\n\n", "assert not self.now\n\n")
+    ranking = {
+        STORE.replace('self.reply(msg, "ok")', "1 / 0"): 0.5,  # only reads succeed
+        STORE.replace("self.disk.write(msg.key, msg.value)", "pass"): 1.3,
+        raises_later: 3,
+        NO_SYNC: 3.7,
+        REFUSES_LATER: 5.8,
+        STORE: 10,
+    }
+    assert {code: grade(with_store(course, code))["points"] for code in ranking} == ranking
+
+
+def test_the_blank_lab_earns_nothing_although_its_given_code_answers(course, grade):
+    region = r"(?s)(def on_read.*?) *### BEGIN SOLUTION\n(.*?) *### END SOLUTION"
+
+    def change(notebook, _):
+        code = re.sub(region, r"\1\2", notebook.cells[2].source)
+        start = r"(?s) *### BEGIN SOLUTION\n( *self.disk.sync.*?) *### END SOLUTION\n"
+        notebook.cells[2].source = re.sub(start, r"\1", code, count=1)
+
+    edit(course, OWN, change)
+    blank = Course(course).handout(OWN).cells[2].source
+    assert grade(with_store(course, blank))["points"] == 0
+    assert grade(with_store(course, blank.replace("raise Not", "raise  Not")))["points"] > 0
 
 
 def test_a_submission_cannot_change_its_test(course, grade):
@@ -147,7 +176,7 @@ def test_a_submission_cannot_change_its_test(course, grade):
     forged = text.replace("2})", "2}, faults=[])").replace("(linearizable, never", "(never")
     forged = re.sub(r"(runs['\"]: )\d+", r"\g<1>0", forged)
     assert forged.count("faults=[]") == 1
-    assert grade(forged)["points"] == grade(text)["points"] == 2
+    assert grade(forged)["points"] == grade(text)["points"] == 3.7
 
 
 def test_the_declaration_narrows_the_faults(course, grade):
@@ -167,7 +196,7 @@ def test_a_scenario_may_have_a_seed_its_own_faults_and_our_building_blocks(cours
     rewrite(course, OWN, "(linearizable, never", "(fresh_reads, never")
     rewrite(course, OWN, '"linearizable": 8', '"fresh_reads": 8')
     assert grade(with_store(course, STORE))["points"] == 10
-    assert grade(with_store(course, NO_SYNC))["points"] == 2
+    assert grade(with_store(course, NO_SYNC))["points"] == 3.7
 
 
 @pytest.mark.parametrize(
@@ -179,22 +208,23 @@ def test_a_slower_design_need_not_escape_the_scenarios_own_faults(course, grade,
     later = 'self.set_timer("ack", 10, to=msg)\n\n    def on_timer_ack(self, to):\n        '
     slower = STORE.replace('self.reply(msg, "ok")', f'{later}self.reply(to, "ok")')
     assert grade(with_store(course, slower))["points"] == 10
-    assert grade(with_store(course, STORE.replace('msg, "ok")', 'msg, "no")')))["points"] == 0
+    assert grade(with_store(course, STORE.replace('msg, "ok")', 'msg, "no")')))["points"] == 0.5
 
 
 def test_the_declaration_keeps_the_calls_that_build_its_workload(course, grade):
     adding = 'WORK = []\ndef add(key):\n    WORK.append(Op("write", key, 1, to="db"))\nadd("x")\n'
     rewrite(course, OWN, "def never", f"{adding}def never")
     rewrite(course, OWN, "operations=writes", "operations=WORK")
-    assert grade(with_store(course, NO_SYNC))["points"] == 2
+    assert grade(with_store(course, NO_SYNC))["points"] == 3.7
 
 
 @pytest.mark.parametrize(
     ("instead", "expected"),
     [
-        ('"failed", "No."', (0, True)),
-        ('"violated", 1 / 0', (0, True)),
-        ('"violated", op', (6, None)),
+        ('"failed", "No."', (8, True)),
+        ('"violated", 1 / 0', (8, True)),
+        ('"violated", next(n for n in iter(int, 1) if n)', (8, True)),
+        ('"violated", op', (5.8, None)),
     ],
 )
 def test_a_mistake_in_a_check_never_becomes_a_final_grade(course, grade, instead, expected):
@@ -232,7 +262,7 @@ def test_a_changed_declaration_is_not_answered_from_a_saved_result(course):
         return json.loads(Path("graded/preview/marks.json").read_bytes())[0]["points"]
 
     put(course, {"in/ada/store.ipynb": with_store(course, NO_SYNC)})
-    assert graded() == 2
+    assert graded() == 3.7
     rewrite(course, OWN, "2})", "2}, faults=[])")
     assert graded() == 10
 
@@ -254,9 +284,9 @@ def test_a_course_among_the_submissions_is_never_run(course, capsys):
         (" SOLUTION", " HERE", "no solution cell defines the class Store"),
         ("self.data.get(", "self.date.get(", "the solution fails without faults"),
         ('self.reply(msg, "ok"', 'self.reply(msg, "fail"', "no operation succeeds"),
-        ("def never", "### BEGIN SOLUTON\n### END SOLUTION\ndef never", "is misspelled"),
-        ("END SOLUTION\n\n    def on_read", "\n    def on_read", "cell 3 has a `### BEGIN"),
-        ("def never", "# begin solution\ndef never", "is misspelled"),
+        ("def never", "### BEGIN SOLUTON\n### END SOLUTION\ndef never", "misspelled marker"),
+        ("END SOLUTION\n\n    def on_read", "\n    def on_read", "cell 3, line 9 has a `### BEGIN"),
+        ("def never", "# begin solution\ndef never", "misspelled marker"),
         ('("x", 15)', '("x", __import__("random").random())', "do not repeat"),
         ('"ok", "No request', '"fine", "No request', "the status 'fine'"),
         (DECLARATION, "", "0 calls of declare_lab"),
@@ -269,6 +299,11 @@ def test_a_course_among_the_submissions_is_never_run(course, capsys):
         ("Network(5)", "Network(1 / 0)", "cell 5 of the lab, line 12: ZeroDivisionError"),
         ("def never", "import numpy\nnumpy.e\ndef never", None),
         ("for op in trace", "import numpy\n    for op in trace", "no numpy"),
+        (
+            "    for op in trace",
+            "    while trace:\n        pass\n    for op in trace",
+            "line 2: while trace",
+        ),
         ('"ok", "No request', '"undecided", "No request', "no run decides the check never"),
     ],
 )
@@ -281,26 +316,14 @@ def test_a_lab_with_a_mistake_gets_one_message(course, old, new, said):
 
 
 @pytest.mark.parametrize(
-    ("slug", "name"),
-    [(OWN, "_solution.py"), (OWN, "_old.ipynb"), ("04-quorum", "04-quorum.ipynb.bak")],
-)
-def test_another_file_that_may_have_the_solution_is_refused(course, slug, name):
-    put(course, {"source/04-quorum/figure.png": b""})
-    Course(course).lab(slug)
-    put(course / "source" / slug, {name: "x"})
-    with pytest.raises(CourseError, match=f"cannot use {name}"):
-        Course(course).lab(slug)
-
-
-@pytest.mark.parametrize(
     ("old", "new", "code", "expected"),
     [
         ("Store(Node):", "Store(Node):\n    limit = 5\n", STORE, (0, True)),
-        ('("x", 15)', '("x", 16)', NO_SYNC, (2, None)),
+        ('("x", 15)', '("x", 16)', NO_SYNC, (3.7, None)),
         ("Write a server", "Build a server", "", (0, None)),
     ],
 )
-def test_only_a_zero_for_another_declaration_needs_a_review(
+def test_only_a_low_grade_for_another_declaration_needs_a_review(
     course, grade, old, new, code, expected
 ):
     text = with_store(course, code)
@@ -344,8 +367,8 @@ def test_a_stored_course_and_its_handout_still_work(course, grade):
     })  # fmt: skip
     assert Course(course).term.extensions["ada@example.edu"]["03-failover"].day == 4
     handout = (RELEASED / "own-lab-handout-1.json").read_text("utf-8")
-    assert grade(handout)["points"] == 2
-    assert grade_of(Path("work.ipynb"), lambda *_: None).title.startswith("work.ipynb: 2 of 10")
+    assert grade(handout)["points"] == 3.7
+    assert grade_of(Path("work.ipynb"), lambda *_: None).title.startswith("work.ipynb: 3.7 of 10")
     cells = (cell for cell in json.loads(handout)["cells"] if cell["cell_type"] == "code")
     names = {}
     with course_in(Path("nowhere")):

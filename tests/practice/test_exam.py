@@ -169,6 +169,14 @@ def test_moodles_pools_are_read_back_with_their_keys(pools, tmp_path):
     assert root.findtext("question/category/text").count("<//script> $x$ a//b/01 ") == 1
 
 
+def test_no_pool_has_a_solution_or_feedback(pools):
+    with zipfile.ZipFile(io.BytesIO(_pools.canvas("Quiz", pools))) as archive:
+        files = [*map(archive.read, archive.namelist()), _pools.moodle("Quiz", pools)]
+    tags = {one.tag for file in files if file for one in ET.fromstring(file).iter()}
+    assert not [tag for tag in tags if tag.endswith("feedback")]
+    assert any(tag.endswith("questiontext") for tag in tags)
+
+
 def test_canvass_pools_are_read_back_with_their_keys(pools):
     with zipfile.ZipFile(io.BytesIO(_pools.canvas(HOSTILE, pools))) as archive:
         [name] = (one for one in archive.namelist() if re.search(r"/text2qti_\w+\.xml", one))

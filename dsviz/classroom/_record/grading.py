@@ -133,7 +133,7 @@ def with_marks(result: Result, row: Mapping[str, Any], lab: Lab | None, new: Add
     earned, most = (sum(check[key] for check in checks) for key in ("points", "max"))
     review = result.review
     if row.get("needs_review") and not review:
-        is_from_another_version = OTHER_VERSION in row["notes"] and not earned
+        is_from_another_version = OTHER_VERSION in row["notes"] and 4 * earned <= row["max"]
         review = OTHER_VERSION if is_from_another_version else row["notes"][0]
     return replace(
         result,

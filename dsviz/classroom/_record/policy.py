@@ -49,5 +49,6 @@ def definition_of(lab: Lab) -> Definition:
     """
     custom = lab._custom
     weights = {name: float(weight) for name, weight in custom.weights.items()}
-    code = [source.strip() for source in (*custom.program.values(), *custom.solution.values())]
+    parts = (custom.program, custom.solution, custom.hidden)
+    code = [source.strip() for cells in parts for source in cells.values()]
     return Definition(digest(lab.slug, weights, code), lab.worth, lab.title)

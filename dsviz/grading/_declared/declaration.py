@@ -71,12 +71,17 @@ def declare_lab(
 
 
 def declared_by(program: Mapping[str, str]) -> Declaration:
-    """Run the cells of a declaration. Raises DsvizError, which names the line of an error."""
+    """Run the cells of a declaration. Raises like `result_of`."""
+    declaration: Declaration = result_of(program)[VARIABLE]
+    return declaration
+
+
+def result_of(program: Mapping[str, str]) -> dict[str, Any]:
+    """Run an instructor's cells, and return their names. Raises DsvizError with an error's line."""
     namespace = executed(compiled(program), __builtins__=vars(builtins) | {"__import__": _import})
     if error := first_error(namespace):
         raise DsvizError(with_place(error))
-    declaration: Declaration = namespace[VARIABLE]
-    return declaration
+    return namespace
 
 
 def with_place(error: BaseException) -> str:

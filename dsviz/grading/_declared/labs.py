@@ -8,6 +8,7 @@ from dsviz._cells.magics import python_of
 from dsviz._cells.side_effects import with_side_effects
 from dsviz._cells.statements import needed
 from dsviz.grading._declared.declaration import VARIABLE, Declaration, declared_by
+from dsviz.grading._declared.hidden import Hidden
 from dsviz.grading._declared.search import CALM, PROGRESS, Rules, no_bugs
 from dsviz.grading._lab_data.custom import Custom
 from dsviz.grading._notebook.cell import Cell
@@ -46,7 +47,11 @@ def declared_lab(slug: str, declaration: Declaration, custom: Custom) -> Lab:
     names = enumerate([*declaration.points, PROGRESS, "no errors"], 1)
     numbered = {name: Rule(number) for number, name in names}
     made = lab(slug, custom.measured["title"], classes, [*checks, search], rules=numbered)
-    return replace(made, given="", _searches=(rules.search,), _custom=custom)
+    made = replace(made, given="", _searches=(rules.search,), _custom=custom)
+    if not custom.hidden:
+        return made
+    hidden = Hidden(made, declaration, rules)
+    return replace(made, _searches=(hidden.search,), _hidden_runs=hidden)
 
 
 def open_declared(slug: str, declaration: Declaration, measured: Mapping[str, Any]) -> None:
@@ -59,7 +64,8 @@ def custom_of(handout: dict[str, Any]) -> Custom:
     """Return what the students' version of a lab says about its course."""
     course = _dict(_about(handout).get("course"))
     program = program_of(handout) if "measured" in course else {}
-    return Custom(course.get("weights", {}), program, course.get("measured", {}))
+    weights, measured = course.get("weights", {}), course.get("measured", {})
+    return Custom(weights, program, measured, lacks_hidden=bool(course.get("hidden_tests")))
 
 
 def program_of(notebook: dict[str, Any]) -> dict[str, str]:
@@ -69,8 +75,13 @@ def program_of(notebook: dict[str, Any]) -> dict[str, str]:
         for number, cell in enumerate(notebook["cells"], 1)
         if cell["cell_type"] == "code" and not is_answer(cell) and cell.get("id") != SET_UP
     ]
+    return needed_for(VARIABLE, cells)
+
+
+def needed_for(variable: str, cells: Sequence[Cell]) -> dict[str, str]:
+    """Return the statements that a variable needs, by the labels of their cells."""
     parts = [one for cell in cells for one in cell.parts]
-    kept = {one.node for one in needed([VARIABLE], with_side_effects(parts))[0]}
+    kept = {one.node for one in needed([variable], with_side_effects(parts))[0]}
     dropped = {one for one in parts if not (one.imports_everything or one.node in kept)}
     return {cell.label: cell.without(dropped) for cell in cells if {*cell.parts} - dropped}
 

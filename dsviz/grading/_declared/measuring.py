@@ -5,12 +5,18 @@ from dataclasses import asdict
 from statistics import mean
 from typing import Any
 
-from dsviz.check._evidence import verdict_of
 from dsviz.check.explorer.explorer import Explorer
 from dsviz.check.explorer.timing import observe
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._declared.declaration import Declaration
-from dsviz.grading._declared.search import CALM, Rules, by_client, no_bugs, without_faults
+from dsviz.grading._declared.search import (
+    CALM,
+    Rules,
+    by_client,
+    guarded_verdict,
+    no_bugs,
+    without_faults,
+)
 from dsviz.grading.lab import Classes
 from dsviz.grading.run import MAX_EVENTS, bounded
 from dsviz.sim.garbage import garbage_seldom
@@ -34,7 +40,7 @@ def measured(declaration: Declaration, solution: Classes) -> dict[str, Any]:
         raise DsvizError(f"the solution fails without faults: {bug.sentence}")
     if traces[0].history() and all(op.status != "ok" for op in traces[0].history()):
         raise DsvizError('no operation succeeds with the solution; use self.reply(msg, "ok")')
-    found = {"checks": _positions(declaration, traces[0]), "timing": asdict(observe(calm))}
+    found = {"checks": positions_of(declaration, traces[0]), "timing": asdict(observe(calm))}
     rules = Rules(declaration, found | {"runs": 0})
     workloads = range(CALM if declaration.has_seed else 1)
     successes = [_successes(rules, without_faults(calm[seed][0]), seed) for seed in workloads]
@@ -52,16 +58,21 @@ def _run(scenario: Scenario, seed: int) -> Trace:
     return trace
 
 
-def _positions(declaration: Declaration, trace: Trace) -> dict[str, list[int]]:
-    """Return which of the scenario's checks each name in the points stands for."""
+def positions_of(
+    declaration: Declaration, trace: Trace, needs_all: bool = True
+) -> dict[str, list[int]]:
+    """Return which of the scenario's checks each name in the points stands for.
+
+    Raises DsvizError for a check without points, and with `needs_all`, for points without a check.
+    """
     positions: dict[str, list[int]] = {name: [] for name in declaration.points}
     titles = []
     for position, check in enumerate(declaration.outline(trace.seed).checks):
-        verdict = verdict_of(check, trace)
+        verdict = guarded_verdict(check, trace, getattr(check, "__name__", str(position + 1)))
         names = (verdict.label, verdict.check, getattr(check, "__name__", ""))
         titles.append(next((name for name in names if name in positions), verdict.title))
         positions.get(titles[-1], []).append(position)
-    if set(titles) != set(positions):
+    if set(titles) - set(positions) or (needs_all and set(positions) - set(titles)):
         raise DsvizError(
             f"the points are for {listed(map(repr, positions))}, but the scenario's checks are "
             f"{listed(map(repr, set(titles)))}; give each check its points"

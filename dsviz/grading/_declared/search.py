@@ -14,12 +14,13 @@ from dsviz.check.explorer.allowed import Allowed
 from dsviz.check.explorer.derived import LONGER, Derived, derived_search
 from dsviz.check.explorer.timing import Timing
 from dsviz.check.verdict import Verdict, holds_for_any_workload
-from dsviz.errors import DsvizError
 from dsviz.grading._checking.required_parts import relies_on
-from dsviz.grading._declared.declaration import Declaration, declared_by
+from dsviz.grading._declared.declaration import Declaration, declared_by, with_place
 from dsviz.grading._search.runs import Search
 from dsviz.grading.lab import Classes, Property
 from dsviz.grading.properties import no_errors
+from dsviz.grading.run import BrokenCheckError
+from dsviz.sim._watchdog import StuckHandlerError, Watchdog
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Operation, Trace
 
@@ -32,10 +33,29 @@ class _Search(Search, Derived):
     pass
 
 
+class EndlessCheckError(BrokenCheckError):
+    """A check was interrupted, which has taken seconds."""
+
+
 def no_bugs(trace: Trace) -> Verdict:
     """Judge exceptions as `hunt` does, in the words of the labs."""
     verdict = no_exceptions(trace)
     return verdict if verdict.ok else no_errors(trace)
+
+
+def guarded_verdict(check: Property, trace: Trace, name: str) -> Verdict:
+    """Call an instructor's check. Raises BrokenCheckError, which calls it by this name."""
+    try:
+        with Watchdog():
+            verdict = verdict_of(check, trace)
+    except StuckHandlerError as error:
+        problem = f"does not return ({error.place}): is there an endless loop?"
+        raise EndlessCheckError(name, problem) from None
+    except Exception as error:
+        raise BrokenCheckError(name, f"has failed ({with_place(error)})") from None
+    if (finding := Finding.of(verdict)).is_mistake:
+        raise BrokenCheckError(name, f"has failed. {finding.doubt.removesuffix('.')}")
+    return verdict
 
 
 def without_faults(scenario: Scenario) -> Scenario:
@@ -64,11 +84,11 @@ class Rules:
         outlines = [declaration.outline(seed) for seed in range(CALM)]
         nodes = {name: node for one in outlines for name, node in one.nodes.items()}
         self.allowed = Allowed(declaration.kinds, nodes)
-        self._any_workload = [holds_for_any_workload(one) for one in outlines[0].checks]
-        self.checks = {name: self._check(name, own) for name, own in measured["checks"].items()}
+        self._endless: set[str] = set()  # checks that `_progress` does not wait for again
+        self.checks = {one[0]: self.check(declaration, *one) for one in measured["checks"].items()}
         self.progress = self._patient(partial(self._progress))  # a method takes no attributes
         slower = replace(timing, recovery=self.recovery)
-        adds_reads = all(self._any_workload)
+        adds_reads = all(map(holds_for_any_workload, outlines[0].checks))
         derived = derived_search(declaration.scenario, self.allowed, slower, adds_reads)
         own = {"properties": (no_bugs, *self.checks.values()), "runs": measured["runs"]}
         self.search: Search = _Search(**vars(derived) | own)
@@ -83,21 +103,22 @@ class Rules:
         vars(judge)["more_time"] = self._more_time
         return relies_on("operations")(judge)
 
-    def _check(self, name: str, positions: list[int]) -> Property:
+    def check(self, declaration: Declaration, name: str, positions: list[int]) -> Property:
+        """Return the property that stands for the checks at these positions of a scenario."""
+
         def judge(trace: Trace) -> Verdict:
-            outline = self._declaration.outline(trace.seed)
+            outline = declaration.outline(trace.seed)
             if any(fault not in trace.faults for fault in outline.faults):  # as after shrinking
                 return Verdict(name, "undecided", "The run lacks a fault of the scenario.")
-            found = [verdict_of(outline.checks[position], trace) for position in positions]
-            if mistakes := [one.doubt for one in map(Finding.of, found) if one.is_mistake]:
-                raise DsvizError(f"{name}: {mistakes[0]}")  # which asks for a review
+            found = [guarded_verdict(outline.checks[one], trace, name) for one in positions]
             worst = max(found, key=lambda one: (one.status == "violated", bool(_doubt(one))))
             status = "undecided" if _doubt(worst) else worst.status
             sentence = _doubt(worst) or str(worst.sentence)
             named = replace(worst, check=name, label="", status=status, sentence=sentence)
             return _located(named, trace) if status == "violated" else named
 
-        is_general = all(self._any_workload[position] for position in positions)
+        checks = declaration.outline(0).checks
+        is_general = all(holds_for_any_workload(checks[position]) for position in positions)
         return judge if is_general else self._patient(judge)
 
     def _progress(self, trace: Trace) -> Verdict:
@@ -117,7 +138,13 @@ class Rules:
         for kind in Counter(wanted["counts"]) - done:
             sentence = f"Only {done[kind]} of {wanted['counts'][kind]} {kind} operations succeeded."
             return Verdict(PROGRESS, "violated", sentence, trace.duration)
-        for verdict in (self.checks[name](trace) for name in wanted["decided"]):
+        for name in (one for one in wanted["decided"] if one not in self._endless):
+            try:
+                verdict = self.checks[name](trace)
+            except BrokenCheckError as error:  # that check's own mark reports it
+                if isinstance(error, EndlessCheckError):
+                    self._endless.add(name)
+                continue
             if verdict.status == "undecided":
                 sentence = f"The check “{verdict.check}” had nothing to judge. {verdict.sentence}"
                 return Verdict(PROGRESS, "violated", sentence, trace.duration)

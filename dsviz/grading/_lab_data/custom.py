@@ -9,8 +9,9 @@ NEEDS_ITS_COURSE = (
     "this notebook is from a course with its own labs, points or dates, so grade it in that "
     "course's folder, or with its student package"
 )
-#: Without any points, such a notebook needs a review: it may be right for what was handed out.
+#: Such a notebook may be right for what was handed out, so up to a quarter, it needs a review.
 OTHER_VERSION = "this notebook is from another version of the lab than the one that graded it"
+NO_HIDDEN_TESTS = "this grade lacks the instructor's hidden tests, so the final one may be lower"
 
 
 @dataclass(frozen=True)
@@ -18,7 +19,8 @@ class Custom:
     """`weights` multiply points: by the name of a group of questions, and "" for the code.
 
     The other fields belong to a declared lab. `program` has the cells that its declaration needs,
-    and `measured` what runs of the solution have shown. Only a course folder has the `solution`.
+    and `measured` what runs of the solution have shown. Only a course folder has the `solution`,
+    and in `hidden` the cells that the hidden tests need.
     """
 
     weights: Mapping[str, float] = field(default_factory=dict)
@@ -26,6 +28,8 @@ class Custom:
     measured: Mapping[str, Any] = field(default_factory=dict)
     solution: Mapping[str, str] = field(default_factory=dict)
     blank: Mapping[str, str] = field(default_factory=dict)  # the answers as they are handed out
+    hidden: Mapping[str, str] = field(default_factory=dict)
+    lacks_hidden: bool = False  # it was read from a handout of a lab that has hidden tests
 
     def weight(self, name: str) -> float:
         """Return the factor for a check or a group of questions."""

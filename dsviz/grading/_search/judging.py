@@ -57,7 +57,7 @@ def with_search(
     searches = _Searches(lab, check, run, propose)
     failures = [mark] if not mark.holds and mark.report is None else []  # a cost is no obstacle
     for found in searches.marks():
-        if found.breach:
+        if found.breach or (found._needs_review and lab.is_declared):
             return found
         failures += [] if found.holds else [found]
         if len(failures) == MOST_FAILURES:
@@ -83,7 +83,8 @@ def with_shared_search(
         waived = tuple(mark.name for mark in marks if not mark.holds)
         searches = (replace(one, waived=waived) if waived else one for one in lab._searches)
         found = search(check, replace(lab, _searches=tuple(searches)))
-        hit = {getattr(found.verdict, "check", "")}.intersection(left) or left
+        named = set() if found.verdict is None else {found.verdict.check, found.verdict.label}
+        hit = named.intersection(left) or left
         for place, mark in enumerate(marks):
             if mark.name in hit:
                 points = mark.max * found.holds
@@ -110,6 +111,8 @@ class _Searches:
         """Yield a mark for each batch of runs."""
         lab = self._lab
         yield from map(self._run, step_runs(lab, self._check))
+        if lab._hidden_runs:
+            yield from map(self._run, lab._hidden_runs(lab, self._check))
         for search in lab._searches:
             yield from self._of(search)
 

@@ -25,6 +25,7 @@ from dsviz._interrupts import deferred_interrupt
 from dsviz.errors import DsvizError
 from dsviz.grading.run import Stopped, _OverLimit
 from dsviz.grading.sandbox import wire
+from dsviz.grading.sandbox._visible import mounts
 
 EVENT_S = 3.0  # in which a handler must return
 EXTENSIONS = 20  # so often it gets as long again, if it had to wait for a processor
@@ -43,7 +44,6 @@ _WINDOWS = (
 )
 
 PACKAGE = Path(__file__).resolve().parents[2]
-SYSTEM = ("/usr", "/lib", "/lib64", "/bin", "/etc/ld.so.cache", "/etc/alternatives")
 
 
 class InfrastructureError(DsvizError):
@@ -107,16 +107,7 @@ def _bubblewrapped(fd: int) -> list[str]:
         words += ["--unshare-all"]
     words += ["--setenv", "PYTHONHASHSEED", "0", "--proc", "/proc", "--dev", "/dev"]
     words += ["--tmpfs", "/tmp"]
-    paths = list(SYSTEM)
-    # Python starts by its real path, but may look for its libraries through a symbolic link.
-    for prefix in (Path(sys.base_prefix).resolve(), Path(sys.base_prefix)):
-        if not any(prefix.is_relative_to(path) for path in paths):
-            paths.append(str(prefix))
-            # A Python in somebody's home: the way to it, and nothing else of it, is open to all.
-            for folder in reversed(prefix.parents[:-1]):
-                words += ["--dir", str(folder)]
-    for path in paths:
-        words += ["--ro-bind-try", path, path]
+    words += mounts(_python())
     for name in needed():
         words += ["--ro-bind", str(PACKAGE / name), f"/judge/dsviz/{name}"]
     script = "/judge/dsviz/grading/sandbox/child.py"

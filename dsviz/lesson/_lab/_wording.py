@@ -94,7 +94,10 @@ def total_outcome(lab: Lab, marks: Sequence[Mark]) -> Outcome:
     if failed.sentence.startswith(NOT_YET):
         return unfinished(None, failed.sentence.removeprefix(NOT_YET))
     outcome = _failure(lab, f"The check “{failed.title}” has not passed yet.", failed)
-    if any(mark.breach for mark in marks):
+    if lab.is_declared:  # its points depend on all the runs of a grade
+        rows = tuple((title, "", result) for title, _, result in rows)
+        outcome = outcome._replace(note="Code that fails a check gets only partial credit.")
+    elif any(mark.breach for mark in marks):
         note = f"Code that breaks a rule gets at most {passing(lab.points) - 1} points."
         outcome = outcome._replace(note=note)
     return outcome._replace(rows=rows)

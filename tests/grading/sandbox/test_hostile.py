@@ -216,7 +216,7 @@ def priority(first):
 
 def lock(first):
     import fcntl
-    KEPT.append(open("/usr/bin/env", "rb"))
+    KEPT.append(open(os.__file__, "rb"))
     fcntl.flock(KEPT[-1], fcntl.LOCK_EX | fcntl.LOCK_NB)
 
 def child(first):
