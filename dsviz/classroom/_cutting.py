@@ -1,12 +1,20 @@
 """Takes what is private out of the notebook of an instructor's own lab. Raises DsvizError."""
 
 import ast
+from collections.abc import Sequence
 from typing import Any
 from urllib.parse import unquote
 
 from dsviz._cells.magics import python_of
 from dsviz.classroom._edits import Notebook
-from dsviz.classroom._regions import HIDDEN_TESTS, SOLUTION, Region, regions_in, replaced
+from dsviz.classroom._regions import (
+    HIDDEN_TESTS,
+    MARK_SCHEME,
+    SOLUTION,
+    Region,
+    regions_in,
+    replaced,
+)
 from dsviz.errors import DsvizError
 from dsviz.grading._declared.labs import is_answer
 from dsviz.grading.release import STUB, definable
@@ -21,24 +29,20 @@ _POINTS = (
 )
 
 
-def remove_private_parts(notebook: Notebook) -> dict[int, list[range]]:
-    """Remove hidden tests and mark schemes, and note in each answer what students get instead.
-
-    Returns the lines that had hidden tests, by the number of their cell.
-    """
-    hidden = {}
+def remove_private_parts(notebook: Notebook) -> None:
+    """Remove hidden tests and mark schemes, and note in each answer what students get instead."""
     for number, cell in enumerate(notebook.cells, 1):
         regions = regions_in(cell.source, number)
         solutions = [one for one in regions if one.kind == SOLUTION]
         others = [one for one in regions if one.kind != SOLUTION]
         _require_gradable(cell, number, bool(solutions))
-        if tests := [one.lines for one in regions if one.kind == HIDDEN_TESTS]:
+        if any(one.kind == HIDDEN_TESTS for one in regions):
             if cell.cell_type != "code" or solutions or is_answer(cell):
                 raise DsvizError(
                     f"cell {number} has hidden tests, which need a code cell without a solution; "
                     "move them, with their markers, to a new cell"
                 )
-            hidden[number] = tests
+            _require_whole_statements(cell.source, number, regions)
         if solutions:
             # `ClearLabSolutions` hands out these lines, and would hand out a "starter" uncut.
             cell.metadata.stub = _students_version(cell.source, number).split("\n")
@@ -49,7 +53,6 @@ def remove_private_parts(notebook: Notebook) -> dict[int, list[range]]:
         for name in list(cell.get("attachments", ())):
             if f"attachment:{name}" not in f"{cell.source} {unquote(cell.source)}":
                 del cell.attachments[name]
-    return hidden
 
 
 def _require_gradable(cell: Any, number: int, has_solution: bool) -> None:
@@ -60,6 +63,33 @@ def _require_gradable(cell: Any, number: int, has_solution: bool) -> None:
         raise DsvizError(_WRITTEN.format(number))
     if has_points:
         raise DsvizError(_POINTS.format(number))
+
+
+def _require_whole_statements(source: str, number: int, regions: Sequence[Region]) -> None:
+    """What is cut out of a function would be missing from the grader's copy of it too."""
+    try:
+        body = ast.parse(python_of(without_mark_schemes(source, number))).body
+    except SyntaxError as error:
+        raise DsvizError(f"cell {number}, line {error.lineno}: {error.msg}") from None
+    for kind, lines in regions:
+        first = next((one for one in body if (one.end_lineno or 0) > lines.start), None)
+        is_indented = first is not None and first.lineno <= lines.start
+        is_left = any(
+            one.lineno - 1 in lines and (one.end_lineno or 0) > lines.stop for one in body
+        )
+        if kind == HIDDEN_TESTS and (is_indented or is_left):
+            raise DsvizError(
+                f"cell {number}, line {lines.start + 1}: hidden tests cannot be a part of a "
+                "function or a class. Move them, with their markers, to a new cell, and see "
+                '"Hidden tests" in docs/own-lab-grading.md'
+            )
+
+
+def without_mark_schemes(source: str, number: int) -> str:
+    """Return a cell in which the lines of its mark schemes, which need not be Python, are empty."""
+    schemes = [one.lines for one in regions_in(source, number) if one.kind == MARK_SCHEME]
+    lines = enumerate(source.split("\n"))
+    return "\n".join("" if any(n in one for one in schemes) else line for n, line in lines)
 
 
 def _students_version(source: str, number: int) -> str:
@@ -81,7 +111,7 @@ def _not_whole(number: int, region: Region) -> str:
 
 def _compiles(source: str) -> bool:
     try:
-        ast.parse(python_of(source))
+        compile(python_of(source), "cell", "exec", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT)
     except SyntaxError:
         return False
     return True

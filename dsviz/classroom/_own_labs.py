@@ -18,10 +18,10 @@ from dsviz.classroom._cutting import remove_private_parts
 from dsviz.classroom._edits import HIDDEN, Notebook, digest
 from dsviz.classroom._hidden_cells import calls, hidden_program, with_result_named
 from dsviz.errors import DsvizError, listed
-from dsviz.grading._declared.credit import WITH_FAULTS, WITHOUT_FAULTS
+from dsviz.grading._declared.credit import FAILS, HOLDS, WITHOUT_FAULTS
 from dsviz.grading._declared.declaration import VARIABLE, VERSION, declared_by
 from dsviz.grading._declared.labs import SET_UP, is_answer, program_of
-from dsviz.grading._declared.measuring import measured
+from dsviz.grading._declared.measuring import effects_of, measured
 from dsviz.grading._declared.search import PROGRESS, Rules
 from dsviz.grading._in_kernel.dry_run import missing_library
 from dsviz.grading._lab_data.custom import Custom
@@ -37,12 +37,10 @@ _GRADING = """\
 
 You pass only if you keep every rule, and then get all {total} points. Otherwise:
 
-- **If your code fails only in runs with faults,** a rule that it keeps gives {with_faults.holds}% \
-of its points, and any other {with_faults.fails}%.
-- **If it fails in a run without faults,** they give {without.holds}% and {without.fails}%, \
-multiplied by the share of the operations that succeed.
-
-Breaking rule {progress} or {errors} counts as breaking all the others.
+- **If your code fails only in runs with faults,** a rule that it keeps gives {holds}% of its \
+points, and any other {fails}%. Breaking rule {progress} or {errors} counts against all the others.
+- **If it fails in a run without faults,** it gets up to {without}% of the points, by how much of \
+the work it does.
 
 {faults} After the last fault, your nodes have at least {recovery:,} ms to recover.
 
@@ -63,7 +61,7 @@ def completed(slug: str, notebook: Notebook) -> Custom:
     This runs the declaration and the solution. Raises DsvizError, and what their code raises.
     """
     whole = deepcopy(notebook)
-    hidden_lines = remove_private_parts(notebook)
+    remove_private_parts(notebook)
     _mark_cells(notebook)
     handout = cut(notebook)
     program = program_of(handout)
@@ -92,10 +90,14 @@ def completed(slug: str, notebook: Notebook) -> Custom:
     # Not even an empty cell is left where the hidden tests were.
     notebook.cells = [cell for cell in notebook.cells if cell.source.strip() or is_answer(cell)]
     notebook.cells += _ending(slug, declaration.points, found, Rules(declaration, found))
-    hidden = hidden_program(whole, hidden_lines, declaration.classes)
-    course = {"version": VERSION, "measured": found} | ({"hidden_tests": True} if hidden else {})
+    hidden = hidden_program(whole, declaration.classes)
+    effects = effects_of(declaration, classes)
+    course = {"version": VERSION, "measured": found, "effects": effects}
+    course |= {"hidden_tests": True} if hidden else {}
     notebook.metadata.dsviz = nbformat.from_dict({"lab": slug, "course": course})
-    return Custom({}, program, found, solution.cells, submitted(handout, outline).cells, hidden)
+    return Custom(
+        {}, program, found, solution.cells, submitted(handout, outline).cells, hidden, effects
+    )
 
 
 def _parts(cell: Any) -> list[Statement]:
@@ -164,7 +166,7 @@ def _ending(slug: str, points: Mapping[str, int], found: dict[str, Any], rules: 
     grading = _GRADING.format(
         rules="\n".join(f"{number}. {item}" for number, item in enumerate(items, 1)),
         progress=len(items) - 1, errors=len(items), total=total,
-        with_faults=WITH_FAULTS, without=WITHOUT_FAULTS,
+        holds=HOLDS, fails=FAILS, without=WITHOUT_FAULTS,
         faults=rules.allowed, recovery=rules.recovery,
     )  # fmt: skip
     opening = (

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from classroom.test_nbgrader import command, exported
 from classroom.test_students import put
-from labtools import ROOT
+from labtools import RELEASED, ROOT
 from nbformat.v4 import new_code_cell
 from nbgrader.api import Gradebook
 from own_course import NO_SYNC, OWN, STORE, edit, new_course, rewrite, with_store
@@ -54,6 +54,7 @@ def test_every_submission_has_to_pass_a_hidden_scenario(course, grade):
     result = grade(LOSES_Z)
     assert (result["points"], "a hidden scenario" in json.dumps(result)) == (3.7, True)
     assert grade(STORE)["points"] == 10
+    assert grade(STORE.replace("self.reply(", "msg.key == 'z' or self.reply("))["points"] == 3
 
 
 def test_the_run_that_catches_a_wrong_answer_joins_every_submissions(course, grade, monkeypatch):
@@ -74,7 +75,7 @@ def test_a_wrong_answer_that_passes_stops_the_handout_but_no_grades(course, caps
     rewrite(course, OWN, "import Client,", "import Client, Pause,")
     rewrite(course, OWN, "2})", "2}, faults=[Pause])")
     Course(course).require_ready(OWN)
-    assert "NeverSyncs fails, as it should: seed 0, a hidden scenario" in capsys.readouterr().err
+    assert "NeverSyncs fails, as it should: seed 5, a hidden scenario" in capsys.readouterr().err
     rewrite(course, OWN, "scenarios=[power_loss_after_a_write], ", "")
     with pytest.raises(CourseError, match="the wrong answer NeverSyncs passes"):
         Course(course).require_ready(OWN)
@@ -131,6 +132,12 @@ def test_gradescope_says_that_it_lacks_them(course, has_some, monkeypatch):
         (CALL, f"### END HIDDEN TESTS\n{CALL}\n### BEGIN HIDDEN TESTS", "line 21: students would"),
         ("class NeverSyncs", "### END HIDDEN TESTS\nclass B(Store): ...\n### BEGIN HIDDEN TESTS\n"
          "class NeverSyncs", "line 14: students would read"),
+        ("get(msg.key))\n        ### END SOLUTION", "get(msg.key))\n        ### END SOLUTION\n"
+         "class Wrong(Store): ...", "cell 3, line 20: students would"),
+        ("def power_loss_after", "### END HIDDEN TESTS\ndef power_loss_after_a_write(): ...\n"
+         "### BEGIN HIDDEN TESTS\ndef old_power_loss_after", "cell 6, line 7: students would"),
+        ("    for op in", "    ### BEGIN HIDDEN TESTS\n    assert 1\n    ### END HIDDEN TESTS\n"
+         "    for op in", "cell 5, line 2: hidden tests cannot be a part of a function"),
         ('f"{op}."', "NeverSyncs.__name__", "uses NeverSyncs from a solution cell or from hidden"),
     ],
 )  # fmt: skip
@@ -138,6 +145,10 @@ def test_a_mistake_in_them_gets_one_message(course, old, new, said):
     rewrite(course, OWN, old, new)
     with pytest.raises(CourseError, match=re.escape(said)):
         Course(course).lab(OWN)
+
+
+def test_a_stored_handout_says_that_it_has_some():
+    assert custom_of(json.loads((RELEASED / "own-lab-handout-3.json").read_bytes())).lacks_hidden
 
 
 def test_the_guides_example_works(course, capsys):
@@ -149,8 +160,7 @@ def test_the_guides_example_works(course, capsys):
 
 
 def test_a_lab_can_be_edited_after_nbgrader_has_graded_it(course):
-    rewrite(course, OWN, "import Client,", "import Client, PowerLoss,")
-    rewrite(course, OWN, "2})", "2}, faults=[PowerLoss])")
+    rewrite(course, OWN, "2})", "2}, faults=[])")  # the hidden scenario is enough, and faster
     command(course, "nbgrader", "generate_assignment", OWN)
     put(course, {f"submitted/ada/{OWN}/{OWN}.ipynb": with_store(course, NO_SYNC)})
     command(course, "nbgrader", "autograde", OWN)

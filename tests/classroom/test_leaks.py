@@ -118,11 +118,34 @@ def test_every_route_stops_at_an_end_without_its_begin(course, capsys):
         "end = solution",
         "solution.start()",
         "## Hidden tests",
+        "## Hidden state",
+        "## Start the solution below",
+        "# Send so that the client knows",
+        "# Start isolation",
+        "# Solution: begin with a dict",
+        "x = 1  # end of resolution",
         "self.reply(msg)  # send the answer",
     ],
 )
 def test_ordinary_text_is_no_marker(line):
     assert regions_in(line, 1) == []
+
+
+@pytest.mark.parametrize(
+    "form",
+    ["{} solution: your code here", "{} YOUR SOLUTION", "{}_MODEL_SOLUTION", "My solution {}S"],
+)
+def test_two_comments_like_markers_may_enclose_only_a_real_region(form):
+    begin, end = (f"### {form.format(edge)}" for edge in ("BEGIN", "END"))
+    with pytest.raises(DsvizError, match=r"line 1: .* looks like a misspelled marker"):
+        regions_in(f"{begin}\nx = 1\n{end}", 1)
+    assert regions_in(f"{begin}\n### BEGIN SOLUTION\nx = 1\n### END SOLUTION\n{end}", 1)
+
+
+def test_a_mark_scheme_in_an_answer_need_not_be_python(course):
+    scheme = "### BEGIN MARK SCHEME\nTwo points if it's synced.\n### END MARK SCHEME\n"
+    rewrite(course, OWN, "class Store(", f"{scheme}class Store(")
+    assert "Two points" not in handout(course)
 
 
 def test_our_own_notebooks_have_only_exact_markers():

@@ -147,8 +147,13 @@ def test_doing_nothing_earns_nothing(course, grade, instead):
 def test_better_work_gets_more_points(course, grade):
     raises_later = STORE.replace("self.disk.sync()\n\n", "assert not self.now\n\n")
     ranking = {
-        STORE.replace('self.reply(msg, "ok")', "1 / 0"): 0.5,  # only reads succeed
-        STORE.replace("self.disk.write(msg.key, msg.value)", "pass"): 1.3,
+        STORE.replace('self.reply(msg, "ok")', "pass"): 1.25,  # only reads succeed
+        STORE.replace("self.disk.write(msg.key, msg.value)", "pass"): 1.25,
+        STORE.replace("msg.key, msg.value", "msg.key, 0"): 2.5,
+        STORE.replace(
+            "msg):\n        self.reply",
+            "msg):\n        while msg.key == 'y': pass\n        self.reply",
+        ): 2.09,
         raises_later: 3,
         NO_SYNC: 3.7,
         REFUSES_LATER: 5.8,
@@ -158,12 +163,9 @@ def test_better_work_gets_more_points(course, grade):
 
 
 def test_the_blank_lab_earns_nothing_although_its_given_code_answers(course, grade):
-    region = r"(?s)(def on_read.*?) *### BEGIN SOLUTION\n(.*?) *### END SOLUTION"
-
     def change(notebook, _):
-        code = re.sub(region, r"\1\2", notebook.cells[2].source)
-        start = r"(?s) *### BEGIN SOLUTION\n( *self.disk.sync.*?) *### END SOLUTION\n"
-        notebook.cells[2].source = re.sub(start, r"\1", code, count=1)
+        given, read = notebook.cells[2].source.split("def on_read")
+        notebook.cells[2].source = re.sub(r" *###.*\n", "", given) + "def on_read" + read
 
     edit(course, OWN, change)
     blank = Course(course).handout(OWN).cells[2].source
@@ -208,7 +210,7 @@ def test_a_slower_design_need_not_escape_the_scenarios_own_faults(course, grade,
     later = 'self.set_timer("ack", 10, to=msg)\n\n    def on_timer_ack(self, to):\n        '
     slower = STORE.replace('self.reply(msg, "ok")', f'{later}self.reply(to, "ok")')
     assert grade(with_store(course, slower))["points"] == 10
-    assert grade(with_store(course, STORE.replace('msg, "ok")', 'msg, "no")')))["points"] == 0.5
+    assert grade(with_store(course, STORE.replace('msg, "ok")', 'msg, "no")')))["points"] == 1.25
 
 
 def test_the_declaration_keeps_the_calls_that_build_its_workload(course, grade):

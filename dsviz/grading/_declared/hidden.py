@@ -11,7 +11,7 @@ from dsviz.check.explorer.mutations import Observed, Plan
 from dsviz.check.explorer.recipes import Recipe
 from dsviz.errors import DsvizError, listed
 from dsviz.grading._declared.declaration import Declaration, result_of
-from dsviz.grading._declared.measuring import positions_of
+from dsviz.grading._declared.measuring import positions_of, successes_of
 from dsviz.grading._declared.search import CALM, Rules, no_bugs
 from dsviz.grading._search.explorer import Explorer
 from dsviz.grading._search.judging import thorough_lab
@@ -88,7 +88,7 @@ class Hidden:
     def __init__(self, lab: Lab, declaration: Declaration, rules: Rules) -> None:
         namespace = result_of(lab._custom.hidden)
         tests: HiddenTests = namespace[VARIABLE]
-        self._declaration, self._rules = declaration, rules
+        self._declaration, self._measured = declaration, lab._custom.measured
         self._solution = {name: namespace[name] for name in declaration.classes}
         self._scripted = [self._from_function(function) for function in tests.scenarios]
         self.search = replace(rules.search, runs=ceil(tests.budget * rules.search.runs))
@@ -166,16 +166,20 @@ class Hidden:
         if not own.outline(0).checks:
             raise DsvizError(f"the hidden scenario {name} has no checks; give it the lab's")
         positions = positions_of(own, bounded(own.scenario(self._solution, 0), 0)[0], False)
+        measured = {**self._measured, "checks": {k: v for k, v in positions.items() if v}}
+        measured["calm"] = successes_of(own, Rules(own, measured), self._solution)
+        rules = Rules(own, measured)
 
         def cases(classes: Classes, seeds: Sequence[int]) -> Iterator[Case]:
-            for seed in range(CALM):
+            for seed in range(CALM, 2 * CALM):  # the rule of progress leaves these seeds alone
                 scenario = own.scenario(classes, seed)
                 over = max((fault.at for fault in scenario.faults), default=0)
-                duration = max(scenario.duration, over + self._rules.recovery)
+                duration = max(scenario.duration, over + rules.recovery)
                 yield Case("a hidden scenario", replace(scenario, duration=duration), seed)
+            for seed in range(CALM):  # or code that never answers would pass it
+                yield Case("a hidden scenario without faults", rules.calm(classes, seed), seed)
 
-        judges = (self._rules.check(own, *one) for one in positions.items() if one[1])
-        return Scripted(cases, (no_bugs, *judges))
+        return Scripted(cases, (no_bugs, *rules.checks.values(), rules.progress))
 
 
 def _waiving(check: Check, waived: tuple[str, ...]) -> Check:

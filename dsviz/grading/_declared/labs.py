@@ -65,7 +65,8 @@ def custom_of(handout: dict[str, Any]) -> Custom:
     course = _dict(_about(handout).get("course"))
     program = program_of(handout) if "measured" in course else {}
     weights, measured = course.get("weights", {}), course.get("measured", {})
-    return Custom(weights, program, measured, lacks_hidden=bool(course.get("hidden_tests")))
+    effects, has_hidden = course.get("effects", ()), bool(course.get("hidden_tests"))
+    return Custom(weights, program, measured, effects=effects, lacks_hidden=has_hidden)
 
 
 def program_of(notebook: dict[str, Any]) -> dict[str, str]:

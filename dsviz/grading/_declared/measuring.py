@@ -1,6 +1,7 @@
 """Runs the solution of a declared lab, to learn when its faults strike and what has to succeed."""
 
 from collections import Counter
+from collections.abc import Collection, Iterable
 from dataclasses import asdict
 from statistics import mean
 from typing import Any
@@ -17,6 +18,7 @@ from dsviz.grading._declared.search import (
     no_bugs,
     without_faults,
 )
+from dsviz.grading._feedback.evidence import SENT
 from dsviz.grading.lab import Classes
 from dsviz.grading.run import MAX_EVENTS, bounded
 from dsviz.sim.garbage import garbage_seldom
@@ -42,10 +44,36 @@ def measured(declaration: Declaration, solution: Classes) -> dict[str, Any]:
         raise DsvizError('no operation succeeds with the solution; use self.reply(msg, "ok")')
     found = {"checks": positions_of(declaration, traces[0]), "timing": asdict(observe(calm))}
     rules = Rules(declaration, found | {"runs": 0})
-    workloads = range(CALM if declaration.has_seed else 1)
-    successes = [_successes(rules, without_faults(calm[seed][0]), seed) for seed in workloads]
+    successes = successes_of(declaration, rules, solution)
     events = _events_of_a_run(rules, solution, {n for one in successes for n in one["decided"]})
     return found | {"calm": successes, "runs": max(_FEWEST, int(_WORK / (events + _SETUP)))}
+
+
+def nodes_of(classes: Iterable[type], scenario: Scenario) -> set[str]:
+    """Return the names of a scenario's nodes that have one of these classes."""
+    kinds = tuple(classes)
+    return {name for name, node in scenario.nodes.items() if isinstance(node, kinds)}
+
+
+def effects_in(traces: Iterable[Trace], own: Collection[str]) -> set[str]:
+    """Return the kinds of node that the `own` ones send to, and whether they write to a disk."""
+    effects = set()
+    for trace in traces:
+        roles = trace.nodes
+        for row in trace.rows:
+            if row[2] in SENT and row[5].src in own:
+                effects.add("each other" if row[5].dst in own else roles.get(row[5].dst, ""))
+            elif row[2] == "write" and row[3] in own:
+                effects.add("a disk")
+    return effects
+
+
+def effects_of(declaration: Declaration, solution: Classes) -> list[str]:
+    """Return the solution's effects in the runs without faults."""
+    scenarios = [without_faults(declaration.scenario(solution, seed)) for seed in range(CALM)]
+    classes = [solution[name] for name in declaration.classes]
+    own = {name for scenario in scenarios for name in nodes_of(classes, scenario)}
+    return sorted(effects_in(map(_run, scenarios, range(CALM)), own))
 
 
 def _run(scenario: Scenario, seed: int) -> Trace:
@@ -78,6 +106,12 @@ def positions_of(
             f"{listed(map(repr, set(titles)))}; give each check its points"
         )
     return positions
+
+
+def successes_of(declaration: Declaration, rules: Rules, solution: Classes) -> list[dict[str, Any]]:
+    """Return what has to succeed without faults, for each workload."""
+    seeds = range(CALM if declaration.has_seed else 1)
+    return [_successes(rules, without_faults(declaration.scenario(solution, n)), n) for n in seeds]
 
 
 def _successes(rules: Rules, scenario: Scenario, seed: int) -> dict[str, Any]:

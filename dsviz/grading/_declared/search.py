@@ -84,8 +84,8 @@ class Rules:
         outlines = [declaration.outline(seed) for seed in range(CALM)]
         nodes = {name: node for one in outlines for name, node in one.nodes.items()}
         self.allowed = Allowed(declaration.kinds, nodes)
-        self._endless: set[str] = set()  # checks that `_progress` does not wait for again
-        self.checks = {one[0]: self.check(declaration, *one) for one in measured["checks"].items()}
+        self._endless: dict[str, EndlessCheckError] = {}  # each check is waited for once
+        self.checks = {name: self._check(name, own) for name, own in measured["checks"].items()}
         self.progress = self._patient(partial(self._progress))  # a method takes no attributes
         slower = replace(timing, recovery=self.recovery)
         adds_reads = all(map(holds_for_any_workload, outlines[0].checks))
@@ -103,21 +103,25 @@ class Rules:
         vars(judge)["more_time"] = self._more_time
         return relies_on("operations")(judge)
 
-    def check(self, declaration: Declaration, name: str, positions: list[int]) -> Property:
-        """Return the property that stands for the checks at these positions of a scenario."""
-
+    def _check(self, name: str, positions: list[int]) -> Property:
         def judge(trace: Trace) -> Verdict:
-            outline = declaration.outline(trace.seed)
+            outline = self._declaration.outline(trace.seed)
             if any(fault not in trace.faults for fault in outline.faults):  # as after shrinking
                 return Verdict(name, "undecided", "The run lacks a fault of the scenario.")
-            found = [guarded_verdict(outline.checks[one], trace, name) for one in positions]
+            if name in self._endless:
+                raise self._endless[name]
+            try:
+                found = [guarded_verdict(outline.checks[one], trace, name) for one in positions]
+            except EndlessCheckError as error:
+                self._endless[name] = error
+                raise
             worst = max(found, key=lambda one: (one.status == "violated", bool(_doubt(one))))
             status = "undecided" if _doubt(worst) else worst.status
             sentence = _doubt(worst) or str(worst.sentence)
             named = replace(worst, check=name, label="", status=status, sentence=sentence)
             return _located(named, trace) if status == "violated" else named
 
-        checks = declaration.outline(0).checks
+        checks = self._declaration.outline(0).checks
         is_general = all(holds_for_any_workload(checks[position]) for position in positions)
         return judge if is_general else self._patient(judge)
 
@@ -138,12 +142,10 @@ class Rules:
         for kind in Counter(wanted["counts"]) - done:
             sentence = f"Only {done[kind]} of {wanted['counts'][kind]} {kind} operations succeeded."
             return Verdict(PROGRESS, "violated", sentence, trace.duration)
-        for name in (one for one in wanted["decided"] if one not in self._endless):
+        for name in wanted["decided"]:
             try:
                 verdict = self.checks[name](trace)
-            except BrokenCheckError as error:  # that check's own mark reports it
-                if isinstance(error, EndlessCheckError):
-                    self._endless.add(name)
+            except BrokenCheckError:  # that check's own mark reports it
                 continue
             if verdict.status == "undecided":
                 sentence = f"The check “{verdict.check}” had nothing to judge. {verdict.sentence}"

@@ -1,6 +1,6 @@
 """What a course has changed about a lab, or all there is to one of its own, as plain data."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -29,6 +29,7 @@ class Custom:
     solution: Mapping[str, str] = field(default_factory=dict)
     blank: Mapping[str, str] = field(default_factory=dict)  # the answers as they are handed out
     hidden: Mapping[str, str] = field(default_factory=dict)
+    effects: Sequence[str] = ()  # of the solution, by which partial credit is measured
     lacks_hidden: bool = False  # it was read from a handout of a lab that has hidden tests
 
     def weight(self, name: str) -> float:
