@@ -56,9 +56,9 @@ def marks_json(rows: Rows, pages: Pages) -> bytes:
     """Return the rows with their checks, one on each line."""
     content = bytearray(b"[")
     for number, (row, scored) in enumerate(rows):
-        line = json.dumps(row | pages.details(scored), ensure_ascii=False)
+        line = json.dumps(row | pages.details(scored))  # in ASCII, which any console can print
         content += b",\n" if number else b"\n"
-        content += line.encode(errors="backslashreplace")
+        content += line.encode()
     return bytes(content + b"\n]\n")
 
 

@@ -33,7 +33,9 @@ def scored(
     return Result(lab.slug, (*marks, *answers), tuple(notes))
 
 
-def step_credit(lab: Lab, earned: int, asked: int, run: Callable[[Check], Mark]) -> tuple[int, str]:
+def step_credit(
+    lab: Lab, earned: float, asked: int, run: Callable[[Check], Mark]
+) -> tuple[float, str]:
     """Return how much more than `earned` the finished steps are worth, with a note if anything.
 
     They cannot pass the lab, even together with the points of the questions that are `asked`.
@@ -54,7 +56,7 @@ def step_credit(lab: Lab, earned: int, asked: int, run: Callable[[Check], Mark])
     return credit, f"{note}. Still to do: {named}" if left else note
 
 
-def _adjusted(marks: list[Mark], points: int) -> list[Mark]:
+def _adjusted(marks: list[Mark], points: float) -> list[Mark]:
     """Add points to the first marks that lack some, or take them from the first that have some.
 
     Each mark that changes says why at the end of its sentence.

@@ -185,7 +185,7 @@ def _run_checks(
     return outcome._replace(sentences=(*filter(None, causes), *outcome.sentences)), marks
 
 
-def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome, earned: int) -> Outcome:
+def _with_credit(lab: Lab, checked: CheckedCode, outcome: Outcome, earned: float) -> Outcome:
     """Add the points that a grade would give for the finished steps, if that is more."""
     runs, author = Runs(), Reporter({})
     shared = SharedState(checked.defined(lab.classes).values())
