@@ -80,7 +80,8 @@ def similar(slug: str, prints: Mapping[str, bytes]) -> list[Group]:
 
 def _shared_counts(prints: Sequence[Any]) -> Any:
     """Return how many fingerprints each pair shares, as a product of a matrix with itself."""
-    import numpy as np
+    with deferred_interrupt():
+        import numpy as np
 
     rows = np.repeat(np.arange(len(prints)), [len(one) for one in prints])
     _, columns, counts = np.unique(np.concatenate(prints), return_inverse=True, return_counts=True)
