@@ -246,6 +246,9 @@ def _standing(
 ) -> Standing:
     valid = [one for one in attempts if not (one.is_void or one.attempt.is_ignored)]
     graded = sorted((one for one in valid if one.points is not None), key=_rank, reverse=True)
+    ungraded = [one for one in valid if one.points is None]
+    if any(one.attempt.problem for one in ungraded):  # which is probably the student's real work
+        graded = [one for one in graded if not one.attempt.is_blank]
     counts, under_review = _best_and_open(graded, rulings)
     definition, decision = policy.labs.get(lab), rulings.points
     most = definition.worth if definition else max((one.max for one in attempts), default=0)
@@ -259,7 +262,6 @@ def _standing(
     if decision and counts:
         points = _adjusted(counts, decision)
 
-    ungraded = [one for one in valid if one.points is None]
     # A file that can never be graded is settled by any grade, but work that is waiting is not.
     waiting = [one for one in ungraded if not (one.attempt.problem and graded)]
     if rulings.conflict:
