@@ -24,8 +24,8 @@ _WRITTEN = (
     "it, also a model answer. Delete the cell, and ask the question on your course platform"
 )
 _POINTS = (
-    "cell {} has points, but only declare_lab gives points. Delete the cell, and put what students "
-    'must not see into hidden tests; see "Hidden tests" in docs/own-lab-grading.md'
+    'cell {} has points, but only declare_lab gives points; see "A lab of your own" in '
+    "docs/own-course.md. Delete the cell, and put what students must not see into hidden tests"
 )
 
 

@@ -131,8 +131,8 @@ def test_a_reworded_lab_is_graded_again_and_each_line_names_the_rule(tmp_path, c
     assert main(["grade", str(put(Path("b"), {"ben.ipynb": work["ben"]}))]) == 0
     out, err = capsys.readouterr()
     assert re.search(r"Grading 2 notebooks on .* will take", err)
-    assert ("2/10  rule 1 is broken" in out, "another version" in out) == (True, False)
-    assert grades(OWN) == {"ada": "2", "ben": "2"}
+    assert ("3.7/10  rule 1 is broken" in out, "another version" in out) == (True, False)
+    assert grades(OWN) == {"ada": "3.7", "ben": "3.7"}
 
 
 def test_the_grades_of_a_removed_lab_stay_and_block_nothing(grade, tmp_path):

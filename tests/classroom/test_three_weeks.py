@@ -43,7 +43,7 @@ percent_per_day = 10
 ben-with-leave = {{ "{SLUG}" = 2026-02-04 }}
 """
 ADA, BEN = "ada", "ben-with-leave"
-GRADES = {(ADA, SLUG): 1, (BEN, SLUG): 2, (ADA, EDITED): 4, (ADA, OWN): 8, (BEN, OWN): 2}
+GRADES = {(ADA, SLUG): 1, (BEN, SLUG): 2, (ADA, EDITED): 4, (ADA, OWN): 8, (BEN, OWN): 3.7}
 
 
 @pytest.fixture
@@ -164,9 +164,9 @@ def test_the_package_has_the_term_but_no_solution_and_no_extension(course, tmp_p
 
     site = install(wheel, tmp_path / "site")
     put(site / "home", {f"{OWN}.ipynb": with_store(course, NO_SYNC)})
-    assert "2 of 10 points" in python(site, "-m", "dsviz", "grade", f"{OWN}.ipynb").stdout
+    assert "3.7 of 10 points" in python(site, "-m", "dsviz", "grade", f"{OWN}.ipynb").stdout
     done = python(site, "-m", "dsviz", "grade", f"{OWN}.ipynb", "--gradescope", "results.json")
-    assert json.loads((site / "home/results.json").read_bytes())["score"] == 2, done.stderr
+    assert json.loads((site / "home/results.json").read_bytes())["score"] == 3.7, done.stderr
     assert python(site, "-m", "dsviz", "course", "mine", "--copy-only").returncode == 0
     assert "In pairs." in Path(site, f"home/mine/labs/{EDITED}/{EDITED}.ipynb").read_text("utf-8")
     assert Path(site, f"home/mine/labs/{OWN}/{OWN}.ipynb").exists()

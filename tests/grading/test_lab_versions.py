@@ -123,11 +123,14 @@ def test_a_class_has_no_points_and_no_questions_for_version_1(old, name, tmp_pat
     assert main(["grade", str(tmp_path / "in"), *options, "--questions"]) == 1
     printed = capsys.readouterr().out
     assert REASON in printed
-    assert "Not graded yet: ada." in printed
+    assert f"Not graded: ada ({OLD}): {REASON}" in printed
     ada, _ = json.loads((out / "marks.json").read_bytes())
     assert (ada["lab"], ada["status"], ada["points"]) == (OLD, "not graded", None)
     with open(out / "grades.csv", encoding="utf-8") as file:
-        assert list(csv.reader(file))[1:] == [["ada", ""], ["bob", "0"]]
+        assert [(row["student"], row[OLD]) for row in csv.DictReader(file)][1:] == [
+            ("ada", ""),
+            ("bob", "0"),
+        ]
     assert not list(out.glob("questions/*/ada*"))
 
 
@@ -184,7 +187,7 @@ def test_the_record_of_version_3_chooses_the_cell_that_passed():
     assert "another idea" in "".join(submitted(made, LABS[FIRST]).code().values())
 
 
-def test_a_result_of_version_1_is_replaced_by_one_with_all_its_fields(tmp_path, monkeypatch):
+def test_a_result_of_version_1_is_kept_beside_a_new_one_with_all_its_fields(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     sample = (RELEASED / "result-version1.json").read_bytes()
     before, out = json.loads(sample), tmp_path / "out"
@@ -194,8 +197,8 @@ def test_a_result_of_version_1_is_replaced_by_one_with_all_its_fields(tmp_path, 
     path.write_bytes(sample)
     written(tmp_path / "in" / "ada", notebook(before["lab"], {}))
     assert main(["grade", str(tmp_path / "in"), "--out", str(out), "--jobs", "1"]) == 0
-    [path] = path.parent.iterdir()
-    after = json.loads(path.read_bytes())
-    assert after["key"] != before["key"]
+    kept, after = json.loads((out / "marks.json").read_bytes())
+    del before["key"]  # by which that release recognized an outdated result
+    assert {key: kept[key] for key in before if key != "feedback"}.items() <= before.items()
     for then, now in ((before, after), (before["checks"][0], after["checks"][0])):
         assert {key: type(now.get(key)) for key in then} == {key: type(then[key]) for key in then}
