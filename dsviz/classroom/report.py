@@ -89,14 +89,14 @@ class _Section:
         self, slug: str, standings: Sequence[Standing], store: Store, pages: Pages, derived: Derived
     ) -> None:
         self._lab, self._store, self._pages, self._derived = lab_named(slug), store, pages, derived
-        self._points: list[int] = []
+        self._points: list[float] = []
         self._attempts: dict[str, Scored] = {}  # by student or group
         self._authors: dict[str, str] = defaultdict(str)  # by work
         for standing in standings:
             scored = _shown(standing)
             assert scored is not None
             points = scored.points if standing.points is None else standing.points
-            unweighted = int((points or 0) * self._lab.points / standing.max + 1e-9)
+            unweighted = round((points or 0) * self._lab.points / standing.max, 2)
             self._points.append(min(unweighted, self._lab.points))
             label = scored.attempt.label if scored.attempt.is_group else standing.student.label
             self._attempts[label] = scored
@@ -149,7 +149,7 @@ class _Section:
             "passing": passing(lab.points),
             "passed": sum(got >= passing(lab.points) for got in points),
             "median": median(points),
-            "counts": [points.count(got) for got in range(lab.points + 1)],
+            "counts": [[*map(int, points)].count(got) for got in range(lab.points + 1)],
             "rules": self._rules(),
             "checks": failed.most_common(),
             "groups": None if prints is None else self._groups(json.loads(prints)),

@@ -134,6 +134,7 @@ def test_a_broken_rule_cannot_pass_however_little_it_is_worth(course, grade, cap
     assert main(["grade", "in", "--quick", "--jobs", "1"]) == 0
     line = capsys.readouterr().out.splitlines()[0]
     assert ("12.65/20  rule 1 is broken" in line, "at most" in line) == (True, False)
+    assert "The median is 12.65 of" in Path("graded/preview/report.html").read_text("utf-8")
 
 
 @pytest.mark.parametrize("instead", ["pass", 'self.reply(msg, "fail")'])
