@@ -1,6 +1,9 @@
 """Deep dive E: each number that its notebooks show, at their seed and over others."""
 
+import io
+import re
 from collections import Counter
+from contextlib import redirect_stdout
 from itertools import combinations
 from types import SimpleNamespace
 from typing import Any
@@ -15,6 +18,7 @@ from dsviz.dives.sharded_store import hunts, runs
 from dsviz.dives.sharded_store.placement import REGIONS, links, place, region, without_majority
 from dsviz.dives.sharded_store.promises import broken, too_few, too_many
 from dsviz.dives.sharded_store.runs import SHARDS, A, B, C, elections, store
+from dsviz.engines import EtcdCluster
 from dsviz.sim.faults import Crash, Partition, PowerLoss, Restart
 from dsviz.sim.scenario import Scenario
 from dsviz.trace import Trace
@@ -237,7 +241,18 @@ class TestEtcd(EngineTests):
 
     def test_without_the_far_region_writes_are_faster_and_two_of_five_refuse(self):
         told = self.stored("engine-run", "engine-more")
-        assert "with region a, a write takes less than 80 ms: False" in told
-        assert "without it, a write is faster: True" in told
+        before, after = map(int, re.findall(r"fastest write .*: (\d+) ms", told))
+        assert before > after, "store these times again, on a quiet machine"
         assert "put y = 1 via e3: no answer within 2000 ms, outcome unknown" in told
         assert "serializable: 7 (possibly stale)" in told
+
+    def test_in_the_recording_they_are_faster_by_the_difference_in_distance(self, monkeypatch):
+        """Real latencies are not compared, because a busy machine can add anything to either."""
+        monkeypatch.setattr(EtcdCluster, "available", lambda: "this test hides it.")
+        names, cells = {}, self.cells()
+        with redirect_stdout(io.StringIO()) as out:
+            for id in ("setup", "engine-start", "engine-far", "engine-run"):
+                exec(cells[id].source, names)
+        names["etcd"].stop()
+        before, after = map(int, re.findall(r"fastest write .*: (\d+) ms", out.getvalue()))
+        assert 100 > before >= 80 > after >= 60
