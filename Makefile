@@ -7,6 +7,7 @@
 #   ARGS     options for the benchmarks               make bench ARGS="--pairs 7"
 #   NB       the notebooks to execute                 make notebooks NB=course/04-quorum.ipynb
 #   LESSON   the concept to test, or to begin         make test LESSON=04-quorum
+#   BASE     the commit that a change starts from     make test-changed BASE=origin/main
 
 PYTHON ?= python3
 VENV   ?= .venv
@@ -15,6 +16,7 @@ STEPS  ?=
 ENGINES ?=
 NB     ?=
 LESSON ?=
+BASE   ?=
 
 # make expands ~ in its targets, and the shell does not in quotes.
 override VENV := $(patsubst ~/%,$(HOME)/%,$(patsubst ~,~/,$(or $(strip $(VENV)),.venv)))
@@ -56,7 +58,7 @@ endif
 INSIDE = PATH="$$(cd "$(VENV)/bin" && pwd):$$PATH"
 
 .DEFAULT_GOAL := help
-.PHONY: help course edit pins wheels test test-tools test-extended test-weekly test-long lint player labs real-runs matrix notebooks rebuild pictures new site bench clean moved
+.PHONY: help course edit pins wheels test test-tools test-changed test-plan test-all test-long durations lint player labs real-runs matrix notebooks rebuild pictures new site bench clean moved
 
 help:
 	@echo "make course    first time: sets everything up in $(VENV); then opens $(COPY)/ in JupyterLab"
@@ -64,9 +66,11 @@ help:
 	@echo "make test      first time: sets everything up in $(VENV); then runs the quick tests,"
 	@echo "               or all tests of one concept, as in LESSON=04-quorum"
 	@echo "make test-tools     after make test, repeats the tests that need an optional tool"
-	@echo "make test-extended  runs the other tests that CI runs for every push"
-	@echo "make test-weekly    runs the tests that CI leaves to its weekly job, except the slow ones"
-	@echo "make test-long all of those, and then the slow tests: ten thousand seeds, the largest searches"
+	@echo "make test-changed   what CI runs next: the guards, the notebooks, and the tests of recent changes"
+	@echo "make test-plan      lists those without running them; BASE=COMMIT says since when"
+	@echo "make test-all       every test that is not slow, in pieces; continues after an interruption"
+	@echo "make test-long      the slow tests: ten thousand seeds, the largest searches"
+	@echo "make durations      stores how long each test took in the last runs, for CI's budget"
 	@echo "make lint      checks the style of the code, and each lesson against the anatomy"
 	@echo "make pins      updates constraints.txt to the newest releases that pyproject.toml allows"
 	@echo "make wheels    checks that those pins have wheels for every platform"
@@ -100,25 +104,32 @@ edit: $(COURSE)
 	@$(INSIDE) "$(PY)" -m jupyterlab $(LAB) $(ARGS)
 
 RUN_TESTS = $(INSIDE) PY="$(PY)" LESSON="$(LESSON)" TARGET=$@ bash tests/run.sh
+SUITE = $(INSIDE) LESSON= TARGET=$@ BASE="$(BASE)" "$(PY)" -m tests.suite
 
 test: $(DEV)
 	@$(GET_ENGINES)
-	@TIER=$(if $(LESSON),all,quick) $(RUN_TESTS) $(STEPS)
+	@$(if $(LESSON),$(RUN_TESTS),$(SUITE) quick) $(STEPS)
 
 test-tools: $(DEV)
-	@TIER=tools $(RUN_TESTS) $(or $(STEPS),javascript unit serial notebooks)
+	@$(SUITE) tools $(STEPS)
 
-test-weekly: $(DEV)
+test-changed: $(DEV)
 	@$(GET_ENGINES)
-	@TIER=weekly $(RUN_TESTS) $(or $(STEPS),unit serial)
+	@$(SUITE) changed $(STEPS)
 
-test-extended: $(DEV)
+test-plan: $(DEV)
+	@$(SUITE) plan
+
+test-all: $(DEV)
 	@$(GET_ENGINES)
-	@TIER=extended $(RUN_TESTS) $(or $(STEPS),unit serial notebooks recorded labs)
+	@$(SUITE) all
 
 test-long: $(DEV)
 	@$(GET_ENGINES)
-	@TIER=all $(RUN_TESTS) $(or $(STEPS),lint unit serial notebooks recorded labs long)
+	@$(RUN_TESTS) long
+
+durations: $(DEV)
+	@$(SUITE) durations
 
 lint: $(DEV)
 	@$(INSIDE) PY="$(PY)" bash tests/run.sh lint
@@ -160,7 +171,7 @@ bench: $(BENCH)
 clean: dsviz/lab_settings.json
 	@$(if $(LENT)$(FOREIGN),echo "$(VENV) is not this folder's environment: it was left alone.",rm -rf "$(VENV)")
 	@rm -rf .pytest_cache .ruff_cache .mypy_cache .hypothesis *.egg-info
-	@rm -rf build/lib build/bdist.* build/bench.json build/skipped-tests.txt build/site-cache
+	@rm -rf build/lib build/bdist.* build/bench.json build/tests build/site-cache
 	@rmdir build 2>/dev/null || [ ! -d build ] || echo "The rest of build/ may have files of yours: it was left alone."
 	@for folder in benchmarks course dsviz labs solutions tests; do [ ! -d $$folder ] \
 	  || find $$folder -name __pycache__ -prune -exec rm -rf {} +; done

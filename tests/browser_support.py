@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from waiting import after_timers, until
 
 SETUP = """
 from dsviz.check.verdict import Verdict
@@ -65,7 +66,7 @@ class Watched:
         button = self.button("Inspect")
         if button.get_attribute("aria-expanded") != str(wanted).lower():
             button.click()
-            self.page.wait_for_timeout(100)
+            after_timers(self.page, 100)
         return self
 
     def node(self, name: str) -> Any:
@@ -91,7 +92,7 @@ class Watched:
         self.root.locator(".ds-scrub").evaluate(
             "(range, t) => { range.value = t; range.dispatchEvent(new Event('input')); }", t
         )
-        self.page.wait_for_timeout(100)
+        after_timers(self.page, 100)
 
     def chips(self) -> list[str]:
         return self.root.locator(".ds-chip .ds-grip span").all_inner_texts()
@@ -114,7 +115,10 @@ class Watched:
               return latency && pending === "false";
             }"""
         )
-        self.page.wait_for_timeout(100)
+        after_timers(self.page, 100)
+
+    def wait_until_playing(self) -> None:
+        until(self.page, lambda: self.time > 0)
 
     def wait_for_text(self, text: str, gone: bool = False) -> None:
         state = "hidden" if gone else "visible"

@@ -51,10 +51,16 @@ UNTIMED = (
     "draw/test_scene.py",
     "draw/test_spacetime.py",
     "grading/test_cited_rules.py",
+    "grading/test_harmless_edits.py::test_the_grade_is_the_same",
     "grading/test_labs.py::test_a_differently_built_answer_gets_every_point",
-    "grading/test_labs.py::test_the_first_wrong_answer_fails_and_is_told_why",
-    "grading/test_labs.py::test_the_next_two_wrong_answers_fail_and_are_told_why",
+    "grading/test_labs.py::test_a_steps_check_shows_the_hint_that_an_answer_names",
+    "grading/test_labs.py::test_a_wrong_answer_fails_and_is_told_why",
+    "grading/test_labs_independent.py",
+    "grading/test_labs_seeds.py",
+    "grading/test_matrix.py",
     "grading/test_node_names.py",
+    "grading/test_search.py",
+    "grading/test_shrinking.py",
     "grading/test_step_runs.py::test_every_right_answer_passes_them",
     "oncall/test_game_days.py",
     "oncall/test_pager.py",
@@ -73,7 +79,8 @@ TIMED = (
     # Another process looks for the cause of a failure, and has a deadline.
     "concepts/16-consumer-groups/test_lab.py",
     "concepts/17-exactly-once/test_lab.py",
-    # A handler is stopped after half a second.
+    # A handler that never returns has to be stopped.
+    "grading/test_matrix.py::test_some_mutants_of_the_solution_are_killed",
     "concepts/test_exercises.py::test_a_loop_that_only_the_cells_own_figure_reaches_is_stopped",
     "concepts/test_exercises.py::test_an_endless_loop_is_one_sentence_with_its_line",
 )

@@ -1,9 +1,9 @@
-"""What the tests cost: CPU-seconds by concept and by step.
+"""Measures each test, and adds up the CPU-seconds by concept and by kind of test.
 
-``tests/run.sh`` loads this as a plugin (``-p tests.cost``) and prints the table at its end. A test
+``tests/run.sh`` loads this as a plugin (``-p cost``) and prints the table at its end. A test
 costs what its process and all below it compute: kernels, engines, graders, the browser. It belongs
 to the concept whose slug is in its name, as in ``test_labs.py::test_a_wrong_answer[04-quorum-m1]``.
-``python -m tests.cost --concepts`` lists the slugs.
+``python tests/cost.py --concepts`` lists the slugs.
 """
 
 from __future__ import annotations
@@ -13,18 +13,20 @@ import os
 import sys
 import threading
 import time
-from collections import Counter
+from collections import Counter, defaultdict
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
 import psutil
 import pytest
+from suite import ROOT, results
+from suite.catalog import RECORDED, kind_of, name_of
+from suite.results import Result
 
-ROOT = Path(__file__).resolve().parent.parent
-PLACE = "DSVIZ_TEST_COST"  # names the file that a run of pytest leaves: a line for each test
 REST = "all others"
-STARTS = "starting, collecting"
 LOOK_S = 0.5
+WORST_LAST = ("passed", "skipped", "retried", "failed")
 
 
 def concepts() -> list[str]:
@@ -61,13 +63,15 @@ def spent() -> float:
 
 
 class Meter:
-    """Measures each test; with several processes the first one adds up what the others found."""
+    """Writes down each test's outcome and cost, in the process that runs it."""
 
-    def __init__(self) -> None:
-        self.by_test: Counter[str] = Counter()
+    def __init__(self, place: Path, is_recorded: bool) -> None:
+        self._place, self._is_recorded = place, is_recorded
         self._seen = self._since = 0.0
         self._looking = threading.Lock()
-        self._runs_tests = False
+        self._watcher = threading.Thread(target=self._look_often, daemon=True)
+        self._started: float | None = None
+        self._outcome, self._reason = "passed", ""
 
     def _look_often(self) -> None:
         while True:
@@ -92,75 +96,73 @@ class Meter:
         return seconds
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
-    def pytest_runtest_protocol(self, item: pytest.Item) -> Any:
-        """Measure a test with its fixtures."""
-        if not self._runs_tests:
-            self._runs_tests = True
-            threading.Thread(target=self._look_often, daemon=True).start()
-        self.by_test[STARTS] += self.lap()
-        result = yield
-        self.by_test[item.nodeid] += self.lap()
-        return result
+    def pytest_runtest_protocol(self, item: pytest.Item, nextitem: pytest.Item | None) -> Any:
+        """Measure a test with its fixtures, or a notebook from its first cell to its last."""
+        if not self._watcher.is_alive():
+            self._watcher.start()
+        if self._started is None:
+            self.lap()
+            self._started, self._outcome, self._reason = time.monotonic(), "passed", ""
+        returned = yield
+        name, kind = name_of(item), kind_of(item)
+        if nextitem is None or name_of(nextitem) != name:
+            if self._is_recorded:
+                name, kind = name + RECORDED, "recorded"
+            cost = round(self.lap(), 3), round(time.monotonic() - self._started, 3)
+            results.add(self._place, Result(name, kind, self._outcome, *cost, self._reason))
+            self._started = None
+        return returned
 
-    @pytest.hookimpl(optionalhook=True)
-    def pytest_testnodedown(self, node: Any) -> None:
-        """Take what another process has sent; one that crashed sends nothing."""
-        self.by_test.update(getattr(node, "workeroutput", {}).get("cost", {}))
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        outcome = "retried" if report.outcome == "rerun" else report.outcome
+        if outcome == "skipped":
+            if hasattr(report, "wasxfail"):
+                return
+            self._reason = _reason(report)
+        self._outcome = max(self._outcome, outcome, key=WORST_LAST.index)
 
-    def pytest_sessionfinish(self, session: pytest.Session) -> None:
-        """Send what was measured to the first process, or store it there."""
-        self.by_test[STARTS] += self.lap() if self._runs_tests else time.process_time()
-        if hasattr(session.config, "workeroutput"):
-            session.config.workeroutput["cost"] = dict(self.by_test)
-        elif PLACE in os.environ:
-            lines = [f"{seconds:.2f}\t{test}\n" for test, seconds in self.by_test.items()]
-            Path(os.environ[PLACE]).write_text("".join(lines), encoding="utf-8")
+    def pytest_collectreport(self, report: pytest.CollectReport) -> None:
+        if report.skipped:
+            results.add(
+                self._place, Result(report.nodeid, "unit", "skipped", 0, 0, _reason(report))
+            )
+
+
+def _reason(report: pytest.TestReport | pytest.CollectReport) -> str:
+    is_located = isinstance(report.longrepr, tuple)
+    return str(report.longrepr[2] if is_located else report.longrepr).removeprefix("Skipped: ")
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--results", type=Path, help="add each test's outcome and cost to this file")
+    parser.addoption("--recorded", action="store_true", help="the optional servers are hidden")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Measure in every process."""
-    config.pluginmanager.register(Meter())
+    if place := config.getoption("results"):
+        config.pluginmanager.register(Meter(place, config.getoption("recorded")))
 
 
 # Adding up ------------------------------------------------------------------------------------
 
 
-def by_concept(lines: list[str], slugs: list[str]) -> Counter[str]:
-    """Return the seconds of each concept, of `REST` and of `STARTS`."""
-    found: Counter[str] = Counter()
-    for line in lines:
-        seconds, _, test = line.partition("\t")
-        whose = next((slug for slug in slugs if slug in test), REST)
-        found[STARTS if test == STARTS else whose] += float(seconds)
-    return found
-
-
-def table(steps: dict[str, Counter[str]], slugs: list[str]) -> str:
-    """Return the table, with a row for each concept and a column for each step."""
-    sums: Counter[str] = Counter()
-    for cost in steps.values():
-        sums.update(cost)
-    columns = {**steps, "together": sums}
-    lines = ["".join([f"{'CPU-seconds':<24}", *(f"{name:>11}" for name in columns)])]
-    for row in [slug for slug in slugs if sums[slug]] + [REST, STARTS]:
-        lines.append("".join([f"{row:<24}", *(f"{cost[row]:11.0f}" for cost in columns.values())]))
+def table(found: Iterable[Result], slugs: list[str]) -> str:
+    """Return the table, with a row for each concept and a column for each kind of test."""
+    kinds: dict[str, Counter[str]] = defaultdict(Counter)
+    for one in found:
+        kinds[one.kind][next((slug for slug in slugs if slug in one.name), REST)] += one.cpu
+    sums = sum(kinds.values(), Counter())
+    columns = {**kinds, "together": sums}
+    lines = ["".join([f"{'CPU-seconds':<32}", *(f"{name:>10}" for name in columns)])]
+    for row in [slug for slug in slugs if sums[slug]] + [REST]:
+        lines.append("".join([f"{row:<32}", *(f"{cost[row]:10.0f}" for cost in columns.values())]))
     totals = (cost.total() for cost in columns.values())
-    lines.append("".join([f"{'together':<24}", *(f"{total:11.0f}" for total in totals)]))
+    lines.append("".join([f"{'together':<32}", *(f"{total:10.0f}" for total in totals)]))
     return "\n".join(lines)
-
-
-def main(folder: Path) -> None:
-    """Print the table of the files in a folder, each named after its step."""
-    slugs = concepts()
-    steps = {
-        path.name: by_concept(path.read_text(encoding="utf-8").splitlines(), slugs)
-        for path in sorted(folder.iterdir(), key=lambda path: path.stat().st_mtime)
-    }
-    print(table(steps, slugs))
 
 
 if __name__ == "__main__":
     if sys.argv[1] == "--concepts":
         print(*concepts())
     else:
-        main(Path(sys.argv[1]))
+        print(table(results.read(Path(sys.argv[1])), concepts()))

@@ -2,7 +2,7 @@
 
 jupyter_client looks for free ports, lets go of them, and starts the kernel, which takes them
 again. When two notebooks start at the same moment, one kernel may get a port of the other, and
-never answers. ``tests/run.sh`` loads this as a plugin (``-p tests.kernel_sockets``).
+never answers. ``tests/run.sh`` loads this as a plugin (``-p kernel_sockets``).
 """
 
 from __future__ import annotations

@@ -1,14 +1,21 @@
 """A notebook in a tab of JupyterLab, for the browser tests of the extension."""
 
 import json
-import time
 
 import nbformat
 import pytest
 from nbformat.sign import NotebookNotary
+from waiting import after_timers, until
 
 expect = pytest.importorskip("playwright.sync_api").Expect()
 expect.set_options(timeout=90_000)
+
+PROBE = """import anywidget
+
+class Probe(anywidget.AnyWidget):
+    _esm = "export default { render({ el }) { el.textContent = 'load' + 'ed'; } }"
+
+Probe()"""
 
 
 class Tab:
@@ -62,10 +69,21 @@ class Tab:
         return cell
 
     def wait_for_file(self, text):
-        deadline = time.monotonic() + 30
-        while text not in self.file.read_text(encoding="utf-8", errors="replace"):
-            assert time.monotonic() < deadline, f"{text} was not saved"
-            self.page.wait_for_timeout(200)
+        until(self.page, lambda: text in self.file.read_text(encoding="utf-8", errors="replace"))
+
+    def wait_for_kernel(self, timers_ms=0):
+        """Wait until the kernel has answered all that the page sends within this time."""
+        after_timers(self.page, timers_ms)
+        self.js("await sessionContext.session.kernel.requestExecute({ code: '' }).done")
+        after_timers(self.page)
+
+    def wait_for_widgets(self):
+        """Show and remove a new widget. It loads after those that the file has saved."""
+        cell = {"cell_type": "code", "id": "probe", "source": PROBE}
+        self.js("context.model.sharedModel.addCell(arg)", cell)
+        self.run("probe")
+        expect(self.cell("probe").locator(".jp-OutputArea")).to_contain_text("loaded")
+        self.js("context.model.sharedModel.deleteCell(index)", "probe")
 
     def leave(self, save=True):
         self.js(f"{'await context.save();' * save} await sessionContext.shutdown()")

@@ -3,18 +3,17 @@
 #   tests/run.sh                 all of them
 #   tests/run.sh lint unit       only these
 # PY names the Python of the environment (default: .venv/bin/python), LESSON one concept, as in
-# 04-quorum: then all that is run is what belongs to it. TIER is quick, tools, extended, weekly or
-# all (the default); tests/tiers.py says which tests are in which.
+# 04-quorum: then all that is run is what belongs to it. SELECTION names a file with the tests to run,
+# which tests/suite writes, and RESULTS the file that gets each test's outcome and cost.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit 1
 PY=${PY:-.venv/bin/python}
 LESSON=${LESSON:-}
-TIER=${TIER:-all}
+SELECTION=${SELECTION:-}
 UNIT="not browser and not engine and not slow"
-PLUGINS=(-p tests.cost -p tests.tiers "--tier=$TIER")
 
 if [ -n "$LESSON" ]; then
-    known=$("$PY" -m tests.cost --concepts)
+    known=$("$PY" tests/cost.py --concepts)
     case " $known " in
         *" $LESSON "*) ;;
         *) echo "there is no concept $LESSON; there are: $known" >&2; exit 2 ;;
@@ -22,31 +21,48 @@ if [ -n "$LESSON" ]; then
 fi
 
 scratch=$(mktemp -d) || exit 1
+wrapper=  # a script through which a step runs pytest
 background=  # the process id of the untimed tests, while they run beside the steps
 trap '[ -z "$background" ] || kill -- "-$background" 2>/dev/null; rm -rf "$scratch"' EXIT
 
 # What a person has set up or answered on this machine must not change what the tests see.
 export IPYTHONDIR=$scratch/ipython JUPYTER_CONFIG_DIR=$scratch/jupyter DSVIZ_HOME=$scratch/dsviz
-mkdir "$IPYTHONDIR" "$JUPYTER_CONFIG_DIR" "$DSVIZ_HOME" "$scratch/cost"
+mkdir "$IPYTHONDIR" "$JUPYTER_CONFIG_DIR" "$DSVIZ_HOME"
+
+RESULTS=${RESULTS:-$scratch/results.jsonl}
+mkdir -p "$(dirname "$RESULTS")"
+: >"$RESULTS"
+PLUGINS=(-p cost -p suite.plugin "--results=$RESULTS")
 
 # Where a machine says that no compiled Python is to be kept, each of thousands of processes would
 # compile the package anew.
 unset PYTHONDONTWRITEBYTECODE
 
 # Tests that start this script or make must not inherit the selection.
-export -n TIER
+export -n SELECTION RESULTS
+
+# selected KINDS: the names of the selected tests of these kinds, as in "browser|engine".
+selected() {
+    sed -nE "s/^($1) //p" "$SELECTION"
+}
 
 # A test that hangs should say its name, not use up CI's time.
 pytest() {
-    DSVIZ_TEST_COST=$scratch/cost/$step "$PY" -m pytest "${PLUGINS[@]}" --timeout=300 "$@"
+    ${wrapper:+"$PY" "$wrapper"} "$PY" -m pytest "${PLUGINS[@]}" --timeout=300 "$@"
 }
 
-# What belongs to a concept has its slug in its name: its folder, or a parameter. It may be nothing.
-# Importing nbval takes seconds, and only the notebooks need it.
+# tests KINDS OPTIONS...: what belongs to a concept has its slug in its name: its folder, or a
+# parameter. It may be nothing. Importing nbval takes seconds, and only the notebooks need it.
 tests() {
-    local code=0
-    pytest -p no:nbval tests ${LESSON:+-k "$LESSON"} "$@" || code=$?
-    if [[ -n $LESSON || $TIER == tools ]] && none_is_fine $code; then return 0; fi
+    local kinds=$1 only= code=0
+    shift
+    if [ -n "$SELECTION" ]; then
+        only=$scratch/only-$kinds
+        selected "$kinds" >"$only"
+        [ -s "$only" ] || { echo "none selected"; return 0; }
+    fi
+    pytest -p no:nbval tests ${only:+"--only=$only"} ${LESSON:+-k "$LESSON"} "$@" || code=$?
+    if [ -n "$LESSON$SELECTION" ] && none_is_fine $code; then return 0; fi
     return $code
 }
 
@@ -82,15 +98,20 @@ types() {
 unit() {
     local together=loadgroup
     [ -z "$LESSON" ] || together=loadfile
-    tests -m "$UNIT${background:+ and not untimed}" -n 2 --dist $together
+    if [ -n "$background" ]; then
+        tests unit -m "$UNIT and not untimed" -n 2 --dist $together
+    else
+        tests "unit|untimed" -m "$UNIT" -n 2 --dist $together
+    fi
 }
 
 # The other steps often wait, for a server or for their last worker. Unit tests that only compute
 # can use that time. They may get no CPU for minutes, hence the long timeouts.
 start_untimed() {
-    DSVIZ_HANDLER_SECONDS=600 DSVIZ_TEST_COST=$scratch/cost/untimed \
-        "$PY" tests/when_idle.py "$PY" -m pytest "${PLUGINS[@]}" \
-        -p no:nbval --timeout=3600 tests -m "$UNIT and untimed" -n 2 --dist loadgroup \
+    selected untimed >"$scratch/only-untimed"
+    [ -s "$scratch/only-untimed" ] || return 0
+    DSVIZ_HANDLER_SECONDS=600 "$PY" tests/when_idle.py "$PY" -m pytest "${PLUGINS[@]}" \
+        -p no:nbval --timeout=3600 tests "--only=$scratch/only-untimed" -n 2 --dist loadgroup \
         >"$scratch/untimed" 2>&1 &
     background=$!
 }
@@ -109,42 +130,47 @@ finish_untimed() {
 # has a browser, the other an engine, which mostly waits. A busy machine may still starve a server
 # of seconds that it needs: what failed is tried once more, and both outcomes are in the report.
 serial() {
-    tests -m "(browser or engine) and not slow" -n 2 --dist loadgroup \
+    tests "browser|engine" -m "(browser or engine) and not slow" -n 2 --dist loadgroup \
         --reruns 1 --max-suite-reruns 3 --rerun-show-tracebacks || none_is_fine $?
 }
 
 notebooks() {
-    nbval "course solutions" --nbval --nbval-sanitize-with tests/nbval.cfg
+    nbval notebook "course solutions" --nbval --nbval-sanitize-with tests/nbval.cfg
 }
 
 # Without its optional server, a lesson replays a recording.
 recorded() {
-    [ -n "$LESSON" ] || TIER=recorded "$PY" tests/without_tools.py bash tests/run.sh notebooks
+    [ -n "$SELECTION" ] || return 0
+    local wrapper=tests/without_tools.py
+    nbval recorded course --recorded --nbval --nbval-sanitize-with tests/nbval.cfg
 }
 
 # An unsolved lab has no outputs to compare: it must run to its end.
 labs() {
-    nbval "labs" --nbval-lax
+    nbval lab labs --nbval-lax
 }
 
 # More of the same: ten thousand seeds, the largest state spaces. Only `make test-long` runs them.
 long() {
-    tests -m "slow" -p tests.shards "--shard=${SHARD:-1/1}" --timeout=3600 -n 2 --dist loadgroup
+    tests slow -m slow -p shards "--shard=${SHARD:-1/1}" --timeout=3600 -n 2 --dist loadgroup
 }
 
-# nbval "FOLDERS" OPTIONS...: every notebook below the folders, in fresh kernels of this environment.
+# nbval KIND "FOLDERS" OPTIONS...: the selected notebooks of a kind, or else all below the folders,
+# in fresh kernels of this environment.
 nbval() {
-    local folders=$1 file found=()
-    shift
+    local kind=$1 folders=$2 file found=()
+    shift 2
     # shellcheck disable=SC2086  # the folders are several words
-    while IFS= read -r file; do found+=("$file"); done < <(
-        find $folders -path "*$LESSON*.ipynb" -not -path '*/.ipynb_checkpoints/*' 2>/dev/null | LC_ALL=C sort)
+    while IFS= read -r file; do found+=("${file%\[recorded\]}"); done < <(
+        if [ -n "$SELECTION" ]; then selected "$kind"; else
+            find $folders -path "*$LESSON*.ipynb" -not -path '*/.ipynb_checkpoints/*' 2>/dev/null | LC_ALL=C sort
+        fi)
     if [ ${#found[@]} -eq 0 ]; then
-        echo "no notebooks there yet: nothing to run"
+        echo "none selected"
         return 0
     fi
     # Progress bars come and go with the speed of the machine, so outputs are compared without them.
-    TQDM_DISABLE=1 PYTHONHASHSEED=0 pytest -p tests.kernel_sockets -p no:cacheprovider --nbval-current-env \
+    TQDM_DISABLE=1 PYTHONHASHSEED=0 pytest -p kernel_sockets -p no:cacheprovider --nbval-current-env \
         --nbval-cell-timeout=120 --nbval-kernel-startup-timeout=120 \
         -n 2 --dist loadfile "$@" "${found[@]}"
 }
@@ -174,10 +200,8 @@ for step in "$@"; do
     title "$step" >/dev/null || { echo "no such step: $step (lint types javascript unit serial notebooks recorded labs long)" >&2; exit 2; }
 done
 
-[ "$TIER" != quick ] || rm -f build/skipped-tests.txt # see tests/tiers.py
-
 asked=" $* "
-if [[ -z $LESSON && $TIER != quick && $TIER != tools && $asked == *" unit "* && $asked == *" serial "* ]]; then
+if [[ -n $SELECTION && $asked == *" unit "* && $asked == *" serial "* ]]; then
     start_untimed
 fi
 
@@ -196,16 +220,16 @@ if [ -n "$background" ]; then
     echo "---- untimed: ${SECONDS} s after the last step"
 fi
 
-if [ -n "$(ls "$scratch/cost")" ]; then
+if [ -s "$RESULTS" ]; then
     echo
-    "$PY" -m tests.cost "$scratch/cost"
+    "$PY" tests/cost.py "$RESULTS"
 fi
 
 echo
 if [ ${#failed[@]} -gt 0 ]; then
-    again="make ${TARGET:-test}${LESSON:+ LESSON=$LESSON} STEPS=\"${failed[*]}\""
+    again="make ${TARGET:-test}${LESSON:+ LESSON=$LESSON}"
+    [ "${TARGET:-}" = test-all ] || again+=" STEPS=\"${failed[*]}\""
     echo "FAILED: ${failed[*]}    (again, these only: $again)"
     exit 1
 fi
 echo "All steps passed: $*"
-[ "$TIER" != quick ] || echo "These were the quick tests. To run more: make test-extended"

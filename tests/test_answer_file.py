@@ -16,6 +16,9 @@ from dsviz.answers import answer, forget, keep, kept
 from dsviz.check.mission import Mission
 from dsviz.sim.faults import Crash
 
+pytestmark = pytest.mark.guard
+
+
 ANSWERS = {"mine/E1": "größer – 5 €", "mine/E2": 3}
 TEXT = json.dumps(ANSWERS, ensure_ascii=False, indent=1).replace("\n", "\r\n")
 NOBODY = 65534

@@ -3,16 +3,9 @@
 import os
 import subprocess
 import sys
-from collections import Counter
 
-from cost import REST, ROOT, STARTS, by_concept, spent, table
-
-LINES = [
-    "2.00\ttests/test_labs.py::test_hints[04-quorum-m1]@04-quorum",
-    "1.50\tcourse/04-quorum.ipynb::Cell 3",
-    "4.00\ttests/test_laws.py::test_wars",
-    f"0.50\t{STARTS}",
-]
+from cost import ROOT, spent, table
+from suite.results import Result
 
 
 def steps(lesson, *steps):
@@ -31,14 +24,16 @@ def test_a_concept_that_does_not_exist_is_told_with_those_that_do():
 
 
 def test_a_test_belongs_to_the_concept_whose_slug_is_in_its_name():
-    found = by_concept(LINES, ["04-quorum", "18-write-ahead-log"])
-    assert found == {"04-quorum": 3.5, REST: 4.0, STARTS: 0.5}
-    text = table({"unit": found, "labs": Counter({"04-quorum": 1.5})}, ["04-quorum"])
-    assert [row.split()[-3:] for row in text.splitlines()[1:]] == [
-        ["4", "2", "5"],
-        ["4", "0", "4"],
-        ["0", "0", "0"],
-        ["8", "2", "10"],
+    found = [
+        Result("tests/test_labs.py::test_hints[04-quorum-m1]", "unit", "passed", 2, 9),
+        Result("course/04-quorum.ipynb", "notebook", "passed", 1, 9),
+        Result("tests/test_laws.py::test_wars", "unit", "passed", 4, 9),
+    ]
+    assert [row.split() for row in table(found, ["04-quorum", "11-consensus"]).splitlines()] == [
+        ["CPU-seconds", "unit", "notebook", "together"],
+        ["04-quorum", "2", "1", "3"],
+        ["all", "others", "4", "0", "4"],
+        ["together", "6", "1", "7"],
     ]
 
 

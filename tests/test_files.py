@@ -9,6 +9,8 @@ import pytest
 from dsviz._files import check_output, private_folder, write_output
 from dsviz.errors import DsvizError
 
+pytestmark = pytest.mark.guard
+
 
 @pytest.fixture(autouse=True)
 def home(tmp_path_factory, monkeypatch):

@@ -9,6 +9,9 @@ from public_api import ROOT, notebooks, problem, shown, user_docs
 
 from dsviz.commands.cli import _parser
 
+pytestmark = pytest.mark.guard
+
+
 RELEASED = Path(__file__).parent / "golden" / "public-api.txt"
 
 

@@ -15,6 +15,8 @@ from dsviz.answers._options import id_of, options, released
 from dsviz.widgets.kit.interview import RUBRIC, Interview
 from dsviz.widgets.kit.progress import _lab_progress, progress
 
+pytestmark = pytest.mark.guard
+
 
 @pytest.fixture(autouse=True)
 def home(tmp_path, monkeypatch):

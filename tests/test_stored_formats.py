@@ -12,6 +12,9 @@ from dsviz.oncall._shop.catalog import incidents
 from dsviz.oncall._shop.command import _solved
 from dsviz.practice._rounds import due, placement_advice
 
+pytestmark = pytest.mark.guard
+
+
 RELEASED = Path(__file__).parent / "released"
 
 

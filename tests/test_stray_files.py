@@ -13,6 +13,9 @@ import nbformat
 import pytest
 from web_support import ROOT, need_npm
 
+pytestmark = pytest.mark.guard
+
+
 SECRET, EDIT = "midterm", "Our class meets on Mondays."
 LESSON = "course/deep-dives/A-message-log/0-design-it.ipynb"  # the fastest to build
 EXAM = f"course/25-{SECRET}.ipynb"

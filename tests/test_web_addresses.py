@@ -11,6 +11,9 @@ from stored_samples import sample
 from dsviz.content import concepts
 from dsviz.web.pages import cells_of
 
+pytestmark = pytest.mark.guard
+
+
 #: The players of 018d5292 by notebook and cell id. A lesson's also have what their links rely on.
 ADDRESSES = sample("addresses.json")
 

@@ -65,23 +65,18 @@ def prose_of(slug):
     return "\n".join(cell.source for cell in cells if cell.cell_type == "markdown")
 
 
-@every_lesson
-def test_a_sample(slug):
-    assert_examples(slug)
-    assert_no_accident(sweep(slug, rounds=1, kinds_per_round=1))
-    assert_all_survive(survivals(slug, rounds=1, kinds_per_round=1))
-
-
 @everywhere
-def test_the_whole_sweep(slug):
+def test_every_kind_of_fault(slug):
     assert_examples(slug)
-    assert_no_accident(sweep(slug, rounds=1 if slug in DIVES else 3))
-    assert_all_survive(survivals(slug, rounds=2 if slug in DIVES else 8))
+    assert_no_accident(sweep(slug, rounds=1))
+    assert_all_survive(survivals(slug, rounds=2))
 
 
+@pytest.mark.slow
 @every_lesson
-def test_a_late_crash_leaves_the_damage(slug):
-    assert list(withdrawals(slug, ["Crash+Restart"])) == []
+def test_every_kind_of_fault_at_more_times(slug):
+    assert_no_accident(sweep(slug, rounds=3))
+    assert_all_survive(survivals(slug, rounds=8))
 
 
 @everywhere

@@ -1,6 +1,6 @@
 # Tests main and every pull request, and publishes the web edition from main if the tests pass.
 # Once a week, it tests the newest releases of the dependencies and servers instead of the pinned ones,
-# and runs the weekly and the slow tests, for which .ci/run also installs Firefox and WebKit.
+# and runs every test, including the slow ones.
 # To publish, set the source of Pages to GitHub Actions in the repository's settings.
 name: CI
 
@@ -11,7 +11,7 @@ on:
   workflow_dispatch:
     inputs:
       weekly:
-        description: Also run the weekly tests
+        description: Also run all tests that are not slow, with the newest packages
         type: boolean
       slow:
         description: Also run the slow tests
@@ -34,10 +34,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { part: quick, steps: "" }
-          - { part: extended, steps: unit }
-          - { part: extended, steps: serial notebooks recorded labs }
+        part: [quick, changed]
+    env:
+      BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
     steps:
       - uses: actions/checkout@v6
         with:
@@ -47,16 +46,12 @@ jobs:
           python-version: "3.11"
       - name: Allow the user namespaces that the grader's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: PYTHON=python PARTS=${{ matrix.part }} STEPS="${{ matrix.steps }}" bash .ci/run
+      - run: PYTHON=python PARTS=${{ matrix.part }} bash .ci/run
 
   weekly:
     if: github.event_name == 'schedule' || inputs.weekly
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
-    strategy:
-      fail-fast: false
-      matrix:
-        target: [test, test-extended, test-weekly]
+    timeout-minutes: 300
     env:
       DSVIZ_NEWEST_SERVERS: "1"
     steps:
@@ -70,7 +65,7 @@ jobs:
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Use the newest releases
         run: make pins PYTHON=python && git diff constraints.txt
-      - run: PYTHON=python bash .ci/run ${{ matrix.target }}
+      - run: PYTHON=python bash .ci/run lint test-all
 
   wheels:
     if: github.event_name == 'schedule' || inputs.weekly
@@ -100,7 +95,7 @@ jobs:
           python-version: "3.11"
       - name: Allow the user namespaces that the grader's sandbox needs
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: PYTHON=python bash .ci/run test-long STEPS=long SHARD=${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: PYTHON=python bash .ci/run test-long SHARD=${{ matrix.shard }}/${{ strategy.job-total }}
 
   # These two follow the README, then run every lesson and grade a solved lab.
   windows:

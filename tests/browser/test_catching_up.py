@@ -5,6 +5,7 @@ import pytest
 from browser_support import restart_kernel
 from notebook_tab import expect
 from screen_support import LAB, Learner, shipped, small_lesson, solved_lab
+from waiting import after_timers, until
 
 SMALL = {"setup": "import dsviz\nx = 41", "other": "y = 1", "show": "x + 1", "end": ""}
 SLOW = SMALL | {"setup": "import dsviz, time\ntime.sleep(3)\nx = 41"}
@@ -183,7 +184,7 @@ def test_an_added_cell_that_asks_for_input_comes_into_view(tab, scrolls_away):
     for prompt, answer in (("Tens?", "4\n"), ("Ones?", "1\n")):
         field = learner.page.locator(".jp-Stdin", has_text=prompt).locator("input")
         expect(field).to_be_focused()
-        learner.page.wait_for_timeout(1000)
+        after_timers(learner.page, 1000)
         expect(field).to_be_in_viewport(timeout=5000)
         learner.page.keyboard.type(answer)
     if scrolls_away:
@@ -293,8 +294,7 @@ def test_a_key_that_comes_before_the_file_is_ready_asks_for_no_kernel(tab):
     notebook.page.wait_for_function("window.jupyterapp?.shell.currentWidget?.context?.isReady")
     for _ in ("title", "setup"):
         notebook.js("await jupyterapp.commands.execute('notebook:run-cell-and-select-next')")
-    notebook.page.wait_for_timeout(1000)
-    assert held
+    until(notebook.page, lambda: held)
     expect(notebook.page.get_by_text("The notebook was still opening")).to_be_visible()
     assert notebook.page.locator(".jp-Dialog").count() == 0
     for route in held:

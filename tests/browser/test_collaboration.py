@@ -8,6 +8,7 @@ from importlib.util import find_spec
 import pytest
 from notebook_tab import expect
 from screen_support import Learner, shipped
+from waiting import after_timers
 
 pytestmark = pytest.mark.skipif(
     not find_spec("jupyter_collaboration"), reason="jupyter-collaboration is not installed"
@@ -22,7 +23,9 @@ def test_answers_are_saved_without_a_dialog(tab):
     learner.press("Control+Enter")
     for answer in range(4):
         learner.reach(learner.cell("quiz").locator(f"[data-key='0-{answer}']"))
-        learner.page.wait_for_timeout(2500)  # both saves would come after a second
+        learner.tab.wait_for_kernel()
+        after_timers(learner.page, 1500)  # both saves would begin after a second
+        learner.tab.js("await context.listCheckpoints()")  # the server answers in order
         assert learner.page.locator(".jp-Dialog").count() == 0
     learner.tab.wait_for_file("widget-view")
 

@@ -8,6 +8,7 @@ import pytest
 from browser_support import restart_kernel
 from labtools import ROOT
 from notebook_tab import Tab, expect
+from waiting import after_timers
 
 LAB = "00-your-first-node/00-your-first-node.ipynb"
 STATE = "application/vnd.jupyter.widget-state+json"
@@ -69,7 +70,9 @@ def test_three_days(tab):
     cell.get_by_role("button", name="Continue").click()
     expect(cell.locator(".jp-InputPrompt")).to_have_text("[4]:")
     expect(cell.locator(".ds-saved")).to_have_count(0)
-    lesson.page.wait_for_timeout(2500)
+    lesson.wait_for_kernel()
+    expect(cell.locator("[style*='--ds-room']")).to_have_count(0)
+    after_timers(lesson.page, 2000)  # for this long, the extension keeps the player in place
     assert cell.locator(".ds-player").bounding_box()["y"] == pytest.approx(top, abs=10)
     crash(cell, "b")
     expect(cell).to_contain_text("West ends up down")
@@ -92,6 +95,7 @@ def saved_by_day_one(tab):
     return notebook, notebook.read()
 
 
+@pytest.mark.guard
 def test_an_untrusted_notebook_gets_no_button_and_runs_no_script(tab):
     notebook, saved = saved_by_day_one(tab)
     for widget in saved.metadata.widgets[STATE].state.values():
@@ -103,7 +107,7 @@ def test_an_untrusted_notebook_gets_no_button_and_runs_no_script(tab):
         notebook.open()
         expect(notebook.cell("player").locator("img")).to_be_visible()
         notebook.run("setup")
-        notebook.page.wait_for_timeout(2000)
+        notebook.wait_for_widgets()
         assert notebook.page.locator(".ds-saved").count() == 0
         assert notebook.page.evaluate("window.ran") is None
         notebook.leave()
@@ -123,7 +127,8 @@ def test_a_notebook_saved_by_0_7_0_shows_pictures_and_no_stale_count(tab, has_st
         saved.metadata.widgets[STATE].state = {}
     notebook = tab(saved)
     expect(notebook.cell("player").locator(".ds-player" if has_state else "img")).to_be_visible()
-    notebook.page.wait_for_timeout(3000)  # ipywidgets gives up after two seconds
+    notebook.wait_for_widgets()
+    after_timers(notebook.page, 2000)  # ipywidgets gives up after two seconds
     expect(notebook.cell("quiz").locator(".ds-still details").first).to_be_visible()
     text = notebook.page.locator(".jp-Notebook").inner_text()
     assert "Error displaying" not in text
@@ -261,7 +266,7 @@ def test_an_untrusted_notebook_without_cells_runs_no_script(tab):
     saved.cells = []
     notebook.write(saved, trusted=False)
     notebook.open()
-    notebook.page.wait_for_timeout(3000)
+    notebook.wait_for_widgets()
     assert notebook.page.evaluate("window.ran") is None
     notebook.leave()
     assert "window.ran" not in json.dumps(notebook.read().metadata)
@@ -274,7 +279,7 @@ def test_a_stored_grade_is_shown_only_once_the_notebook_is_trusted(tab):
     lab = tab(notebook, trusted=False)
     lab.run("submit")
     expect(lab.cell("submit")).to_contain_text("Save and grade")
-    lab.page.wait_for_timeout(1500)
+    lab.wait_for_kernel()
     expect(lab.cell("submit")).not_to_contain_text("10 of 10")
     assert lab.js("return cell.model.getMetadata('dsviz_bookmark')", "submit") == forged
     lab.js("jupyterapp.commands.execute('notebook:trust')")

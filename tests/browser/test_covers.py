@@ -5,6 +5,8 @@ import pytest
 from notebook_tab import expect
 from screen_support import Learner, shipped
 
+from dsviz._covers import covers
+
 
 def excerpt(name, *ids):
     """Return a lesson with only its title, its setup and these cells, and its cells by id."""
@@ -15,18 +17,19 @@ def excerpt(name, *ids):
 
 @pytest.mark.parametrize("is_older", [False, True])
 def test_a_last_paragraph_stays_open_only_if_it_is_todays(tab, is_older):
-    notebook, cells = excerpt("01-immutability", "e2-reveal", "e2-explain")
-    if is_older:  # 0.8.0 has the outcome and the fix in one paragraph
-        cells["e2-explain"].source = cells["e2-explain"].source.replace("\n\nThe fix", " The fix")
+    notebook, cells = excerpt("01-immutability", "e1-fix", "idea-look")
+    *earlier, last = cells["idea-look"].source.split("\n\n")
+    assert covers(shipped("course/01-immutability.ipynb").cells)["idea-look"]["keep"] == 1
+    if is_older:  # an earlier release may have the outcome in the last paragraph
+        cells["idea-look"].source = "\n\n".join([*earlier, f"The outcome. {last}"])
     learner = Learner(tab(notebook, trusted=False))
-    text = learner.cell("e2-explain").locator(".jp-RenderedMarkdown > p")
-    outcome, fix = text.filter(has_text="lost update"), text.filter(has_text="The fix is")
-    expect(learner.cell("e2-explain").locator(".ds-cover")).to_be_visible()
-    assert not outcome.is_visible()
-    assert fix.is_visible() != is_older
-    learner.use("e2-reveal", "Show the result")
-    expect(outcome).to_be_visible()
-    expect(fix).to_be_visible()
+    text = learner.cell("idea-look").locator(".jp-RenderedMarkdown > p")
+    expect(learner.cell("idea-look").locator(".ds-cover")).to_be_visible()
+    assert not text.first.is_visible()
+    assert text.last.is_visible() != is_older
+    learner.use("e1-fix", "Show the result")
+    expect(text.first).to_be_visible()
+    expect(text.last).to_be_visible()
 
 
 @pytest.mark.parametrize("result", ["folded", "open", "text"])

@@ -9,6 +9,7 @@ from typing import Any
 import nbformat
 import pytest
 from browser_support import Watched, audit, restart_kernel
+from waiting import after_timers
 
 from dsviz.authoring.execute import execute
 
@@ -71,7 +72,7 @@ def test_crashing_a_replica_by_a_click_changes_the_verdict(lesson: Any) -> None:
 def test_the_lamp_leads_to_the_moment_of_violation(lesson: Any) -> None:
     player = lesson("idea-code", "e2-watch")
     player.inspect().root.locator(".ds-lamp").first.click()
-    player.page.wait_for_timeout(200)
+    after_timers(player.page, 200)
     assert player.time == pytest.approx(340, abs=1)
 
 

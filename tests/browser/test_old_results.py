@@ -4,6 +4,7 @@ import pytest
 from browser_support import restart_kernel
 from notebook_tab import expect
 from screen_support import LAB, Learner, shipped, solved_lab
+from waiting import until
 
 EARLIER = "This result is for your earlier code"
 SOON = 20_000  # ms
@@ -119,12 +120,13 @@ def test_a_result_runs_again_only_after_its_class_has(tab):
     expect(learner.cell("e2-predict").get_by_role("radio", name="Both")).to_be_checked()
 
 
+@pytest.mark.guard
 def test_a_file_that_has_changed_elsewhere_is_saved_only_on_request(tab):
     learner = Learner(tab(solved_lab()[0]))
     notice = learner.page.get_by_text("the file has changed elsewhere")
     learner.tab.run("set-up", "given", "reply", "check-reply")
     learner.tab.wait_for_file("Step 1 of 8 passed")
-    learner.page.wait_for_timeout(2000)
+    until(learner.page, lambda: not learner.tab.js("return context.model.dirty"))
     assert notice.count() == 0
     newer = learner.tab.read()
     newer.cells[8].source += "\n# saved in another tab"
@@ -132,7 +134,7 @@ def test_a_file_that_has_changed_elsewhere_is_saved_only_on_request(tab):
     restart_kernel(learner.page)
     learner.select("check-reply")
     learner.press("Shift+Enter")
-    learner.page.wait_for_timeout(3000)
+    expect(notice).to_be_visible(timeout=SOON)
     learner.press("Shift+Enter", "Shift+Enter")
     assert "saved in another tab" in learner.tab.file.read_text(encoding="utf-8")
     expect(notice).to_be_in_viewport(timeout=SOON)

@@ -8,16 +8,16 @@ from typing import Any
 
 import pytest
 from browser_support import CELL, SETUP, Watched
+from waiting import after_timers
 
 
 def test_plays_and_pauses_with_messages_moving(watch: Any) -> None:
     player = watch()
     player.button("play").click()
-    player.page.wait_for_timeout(600)
+    player.wait_until_playing()
     player.button("pause").click()
     stopped = player.time
-    assert stopped > 0
-    player.page.wait_for_timeout(300)
+    after_timers(player.page, 300)
     assert player.time == stopped
     assert " way from " in player.caption or "ms" in player.caption
 
@@ -265,7 +265,8 @@ def test_a_click_that_nobody_hears_says_so(watch: Any) -> None:
 def test_no_page_errors(watch: Any) -> None:
     player = watch()
     player.button("play").click()
-    player.page.wait_for_timeout(500)
+    player.wait_until_playing()
+    after_timers(player.page, 500)
     assert player.page.errors == []
 
 
@@ -352,14 +353,12 @@ def test_ten_players_on_a_page_all_play(watch: Any) -> None:
     player = watch(cell)
     player.page.wait_for_function("() => document.querySelectorAll('.ds-player').length === 10")
     player.button("play").click()
-    player.page.wait_for_timeout(400)
-    assert player.time > 0
+    player.wait_until_playing()
     last = Watched(player.page)
     last.root = player.page.locator(".ds-player").last
     last.root.scroll_into_view_if_needed()
     last.button("play").click()
-    player.page.wait_for_timeout(400)
-    assert last.time > 0
+    last.wait_until_playing()
     assert player.page.errors == []
 
 
@@ -392,7 +391,7 @@ player
     captions = set()
     for lamp in player.root.locator(".ds-lamp").all():
         lamp.click()
-        player.page.wait_for_timeout(200)
+        after_timers(player.page, 200)
         captions.add(player.root.locator(".ds-caption").inner_text())
     # Only one of the two verdicts is under the picture.
     assert whole in player.root.locator(".ds-result").inner_text()

@@ -41,7 +41,7 @@ def test_keys_of_the_notebook_are_left_alone(watch: Any) -> None:
 def test_reduced_motion_plays_in_steps(watch: Any) -> None:
     player = watch(reduced_motion=True)
     player.button("play").click()
-    player.page.wait_for_timeout(1300)
+    player.wait_until_playing()
     player.button("pause").click()
     assert player.time in player.step_times()
 

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from browser_support import SETUP
+from waiting import after_timers
 
 
 def test_pictures_fit_their_boxes_after_the_page_changed(watch: Any) -> None:
@@ -172,7 +173,7 @@ def test_a_step_shows_the_message_it_is_about(watch: Any) -> None:
     shown = """({ player: { stage, run } }) => stage.messages.rows.map((row) =>
         [run.text(run.flights.label[row]), stage.messages.message(row).progress])"""
     player.button("Next event").click()
-    player.page.wait_for_timeout(100)
+    after_timers(player.page, 100)
     assert "Node k receives a “write” message from client A" in player.caption
     assert sorted(player.root.evaluate(shown)) == [["store v0", 0], ["store v0", 0], ["write 0", 1]]
     player.scrub(10.5)
@@ -332,7 +333,7 @@ def test_a_lamp_shows_all_that_it_marks(watch: Any) -> None:
     assert seen[0] <= begun < player.violated_at() <= seen[1]
     wide = seen[1] - seen[0]
     player.root.locator(".ds-lamp").click()
-    player.page.wait_for_timeout(100)
+    after_timers(player.page, 100)
     assert player.root.evaluate("({ player }) => player.spacetime.span") < wide, "as it was before"
 
 
@@ -366,7 +367,7 @@ def test_the_controls_stand_in_one_row_beside_an_open_file_browser(watch: Any) -
     player = watch(inspect=False)
     for width in (1280, 1100):
         player.page.set_viewport_size({"width": width, "height": 900})
-        player.page.wait_for_timeout(300)
+        after_timers(player.page, 300)
         assert player.root.locator(".ds-bar").bounding_box()["height"] < 70
 
 

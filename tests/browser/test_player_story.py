@@ -3,6 +3,7 @@
 import pytest
 from browser_support import SETUP, Watched, audit
 from lesson_code_support import lesson_code
+from waiting import after_timers
 
 from dsviz import Crash, Player, tour
 from dsviz.concepts.failover import demos, stops
@@ -30,7 +31,7 @@ def saved(chromium, tmp_path):
 
 
 def callouts(player):
-    player.page.wait_for_timeout(100)
+    after_timers(player.page, 100)
     return player.root.evaluate("({ player }) => player.stage.callouts.map(({ text }) => text)")
 
 

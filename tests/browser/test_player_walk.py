@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 from browser_support import SETUP, Watched
+from waiting import after_timers
 
 from dsviz.draw.columns import columns_of
 from dsviz.sim.faults import FAULTS
@@ -51,7 +52,7 @@ class Walker:
             grip.focus()
             for key in ("Shift+ArrowRight", "ArrowLeft", "ArrowLeft"):
                 self.page.keyboard.press(key)
-            self.page.wait_for_timeout(300)
+            after_timers(self.page, 300)
 
     def change_the_seed(self) -> None:
         self.root.get_by_label("Seed").fill(str(self.chance.randrange(9)))

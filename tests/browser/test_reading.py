@@ -291,7 +291,7 @@ def test_a_check_says_when_its_code_was_edited_and_runs_both(tab):
     learner.tab.edit("send", cells[8].source + "\n# not needed by this check")
     learner.tab.run("check-reply")
     expect(check).to_contain_text("…")
-    learner.page.wait_for_timeout(1000)
+    learner.tab.wait_for_kernel(timers_ms=300)  # the page asks Python at most that often
     expect(check).not_to_contain_text(note)
     learner.tab.edit("reply", right)  # as it ran before, like an undo
     learner.select("check-reply")

@@ -8,6 +8,7 @@ import pytest
 from notebook_tab import expect
 from PIL import Image
 from screen_support import Learner, shipped
+from waiting import after_timers
 
 LESSON = "course/04-quorum.ipynb"
 PLAYER = "e1-watch"
@@ -106,7 +107,7 @@ def test_the_cell_toolbar_is_never_over_rendered_text(tab):
 def test_the_last_place_stays_in_view_until_the_learner_scrolls(mode, tab):
     learner = next_day(tab)
     assert has_arrived(learner)
-    learner.page.wait_for_timeout(3000)
+    after_timers(learner.page, 3000)
     grow_cell_above(learner)
     assert has_arrived(learner)
     learner.wheel(2000)
@@ -128,7 +129,7 @@ def test_a_busy_machine_gets_to_the_last_place_if_the_learner_waits(mode, tab, w
     learner = next_day(tab, lambda page: page.add_init_script(BUSY_MACHINE))
     if not waits:
         learner.wheel(100)
-    learner.page.wait_for_timeout(3000)
+    after_timers(learner.page, 3000)
     assert learner.tab.js("return cell.placeholder", LAST)
     learner.tab.js("rest(); await Promise.all(content.widgets.map(one => one.ready))")
     assert learner.sees(LAST) == waits

@@ -4,12 +4,15 @@ The samples leave out the widgets' scripts, styles, state and pictures, which ta
 """
 
 import nbformat
+import pytest
 from browser_support import Watched
 from notebook_tab import expect
 from screen_support import Learner
 from stored_samples import RELEASED
 
 from dsviz.draw.export import PLAYER_STYLES, player_script
+
+pytestmark = pytest.mark.guard
 
 
 def saved_notebook(version):

@@ -5,6 +5,7 @@ from browser_support import SETUP, Watched, audit
 from lesson_code_support import code_cells
 from playwright.sync_api import expect
 from views_support import SCENARIO
+from waiting import after_timers
 
 from dsviz import Player
 from dsviz._cells.needs import needs
@@ -136,7 +137,7 @@ def wheel_over(part, px):
     box = part.bounding_box()
     part.page.mouse.move(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
     part.page.mouse.wheel(0, px)
-    part.page.wait_for_timeout(400)
+    after_timers(part.page, 400)
     return box["y"] - part.bounding_box()["y"]
 
 

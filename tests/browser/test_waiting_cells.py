@@ -4,6 +4,7 @@ import pytest
 from browser_support import restart_kernel
 from notebook_tab import expect
 from screen_support import Learner, small_lesson
+from waiting import until
 
 # `setup` runs until the test lets it end. `skipped` never runs, as on a second day.
 WAIT = "print('waiting')\nwhile not pathlib.Path('gate').exists():\n    time.sleep(0.05)"
@@ -154,8 +155,7 @@ def test_a_lost_request_blocks_nothing_for_good(tab, remedy, reason):
     learner.select("first")
     connection.loses = True
     learner.strike("Shift+Enter", "Shift+Enter")
-    learner.page.wait_for_timeout(1000)
-    assert not connection.loses
+    until(learner.page, lambda: not connection.loses)
     if remedy == "interrupt":
         learner.page.locator("[data-command='notebook:interrupt-kernel']").first.click()
     elif remedy == "reconnect":

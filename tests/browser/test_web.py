@@ -13,6 +13,7 @@ from exercises_support import EXERCISES, program_for
 from PIL import Image
 from stored_samples import EARLIER_CHALLENGE, LINKS, STORAGE
 from totals import CARDS
+from waiting import after_timers
 from web_support import QuietServer, build_site, served
 
 from dsviz import Crash
@@ -220,6 +221,7 @@ def test_quiz_and_missions_are_kept_and_the_map_knows(read, site):
     play.locator(".ds-player", has_text="N=5 R=3 W=3").wait_for()
 
 
+@pytest.mark.guard
 def test_answers_that_the_release_saved_are_there_after_the_rewrite(read, site):
     page = read("05-idempotence")
     saved = (ROOT / "tests/released/answers-9be3350.json").read_text(encoding="utf-8")
@@ -289,7 +291,8 @@ def test_a_link_to_an_earlier_challenge_is_shown_above_the_readers_own_faults(re
     text = place.locator(".ds-link-text", has_text="commit 75bfdb57")
     for part in ("Seed: 1", "Cut('k1', 'r2', at=120, duration=30)", "at 130 ms"):
         assert part in text.inner_text()
-    page.wait_for_timeout(1000)  # the player grows, and must not push the text out of the window
+    place.locator(".ds-player[data-pending='false']").wait_for()
+    after_timers(page, 1000)  # the player grows, and must not push the text out of the window
     assert 0 < text.bounding_box()["y"] < 300
     assert player.chips() == ["crash replica 1"]
     assert "130" not in place.locator(".ds-now").inner_text()
@@ -440,6 +443,7 @@ def test_a_long_run_is_stopped_without_losing_code_or_what_if_runs(read):
     assert "from dsviz import" in place.get_by_role("textbox").inner_text()
 
 
+@pytest.mark.guard
 def test_drafts_of_an_earlier_release_are_kept(read):
     page, asked = read("04-quorum"), []
     without_python(page)
@@ -555,6 +559,12 @@ def test_a_phone_shows_the_whole_diagram_and_the_buttons_beside_the_cluster(read
     assert page.evaluate("document.documentElement.scrollWidth") <= 360
 
 
+NEAR_ONES_ARE_DRAWN = """() => [...document.querySelectorAll(".widget")].every((widget) => {
+  const { top, bottom, height } = widget.getBoundingClientRect();
+  return !height || bottom < -200 || top > innerHeight + 200 || widget.matches(".live");
+})"""
+
+
 def without_python(page):
     """Make every later page of this browser wait for Python forever."""
     page.context.route("**/app/worker.js", lambda route: route.fulfill(body="", content_type=JS))
@@ -579,7 +589,8 @@ def test_a_search_leads_to_the_section_that_explains_the_term(read, site, words,
     page.wait_for_url(f"{site}/declared/course/{lesson}.html#*")
     target = page.locator(":target")
     assert target.inner_text().startswith(heading)
-    page.wait_for_timeout(1000)  # players near it are drawn, and must not push it away
+    page.wait_for_function(NEAR_ONES_ARE_DRAWN)
+    after_timers(page)  # they must not push it away
     assert 0 < target.bounding_box()["y"] < 300
 
 

@@ -15,6 +15,12 @@ from dsviz.grading.submission import read_submission
 LESSON, PROBLEM = "04-quorum", "P1-url-shortener"
 EARLIER = "This result is for your earlier code"
 SOLVED = read_submission(solution_of(FIRST_LAB)).cells
+# The page saves Python's opinion of a verdict, with the ids of the cells that it is for.
+IS_REVIEWED = """() => {
+  const reviews = Object.values(localStorage).join().match(/"review":\\{"of":"[^}]*/g) ?? [];
+  const cells = [...document.querySelectorAll(".cell[data-cell*=added]")];
+  return reviews.some((review) => cells.every(({ dataset }) => review.includes(dataset.cell)));
+}"""
 
 
 @pytest.fixture(scope="module")
@@ -108,7 +114,7 @@ def test_only_code_that_the_grader_takes_marks_a_verdict_also_after_a_download(
     download.value.save_as(file := tmp_path / f"{FIRST_LAB}.ipynb")
     lab.page.once("dialog", lambda dialog: dialog.accept())
     lab.open(file)
-    lab.page.wait_for_timeout(2000)  # for a mark that must not come
+    lab.page.wait_for_function(IS_REVIEWED)
     expect(lab.cell("check-reply")).not_to_contain_text(EARLIER)
     lab.page.reload()
     expect(count).to_have_text("1/8")

@@ -505,6 +505,7 @@ def test_stored_work_survives_a_full_storage_and_a_failed_import(context, site, 
     assert work_in(context, site, tmp_path) == progress
 
 
+@pytest.mark.guard
 def test_stored_keys_of_an_edition_are_read_by_that_edition_only(context, editions, tmp_path):
     fall, spring, _ = editions
     page, progress = context.new_page(), sample("progress.json")
@@ -519,6 +520,7 @@ def test_stored_keys_of_an_edition_are_read_by_that_edition_only(context, editio
     }
 
 
+@pytest.mark.guard
 def test_two_tabs_share_their_drafts_and_progress_moves_to_another_browser(
     context, chromium, site, tmp_path
 ):
@@ -632,6 +634,7 @@ def with_stored_work(context, site):
     return LabPage(page, site, SAMPLE)
 
 
+@pytest.mark.guard
 def test_a_draft_of_version_1_is_shown_downloaded_and_exported(context, site, tmp_path):
     without_python(context)
     lab = with_stored_work(context, site)

@@ -3,6 +3,7 @@
 import re
 
 from browser_support import audit
+from waiting import after_timers
 
 KAFKA = """
 from dsviz import Player
@@ -30,7 +31,7 @@ def test_one_click_tells_the_story_of_a_crash(watch):
     told = []
     for _ in range(player.root.locator(".ds-number").count() - 1):
         player.page.keyboard.press("Enter")  # Next has the focus
-        player.page.wait_for_timeout(100)
+        after_timers(player.page, 100)
         told.append(player.root.locator(".ds-said").inner_text())
     assert any(text.startswith("New leader. Broker 2 becomes the leader.") for text in told)
     assert told[-1].startswith("Outcome. The producer's record m1 took 220 ms")

@@ -1,3 +1,4 @@
+import os
 import secrets
 from contextlib import contextmanager
 from pathlib import Path
@@ -16,6 +17,12 @@ from dsviz.commands.cli import main
 def _own_folder(tmp_path, monkeypatch):
     """Grading a class uses the secret of the current folder, or creates one there."""
     monkeypatch.chdir(tmp_path)
+
+
+@pytest.fixture(autouse=True)
+def _without_fsync(monkeypatch):
+    """No test cuts the power, and waiting for the disk took half of their time."""
+    monkeypatch.setattr(os, "fsync", lambda _: None)
 
 
 @pytest.fixture(scope="session")

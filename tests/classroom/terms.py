@@ -2,6 +2,7 @@
 
 import json
 from concurrent.futures import Future
+from dataclasses import replace
 from pathlib import Path
 
 from classroom.test_platforms import SLUG, SOLVED, table
@@ -29,16 +30,16 @@ def worth(points, mark="", slug=SLUG):
 
 
 class Remembering:
-    """Runs the real grader in this process, but only once for the same code."""
+    """Runs the real grader in this process, with a learner's search, once for the same code."""
 
     outcomes = {}  # noqa: RUF012
     count = 0
 
     def submit(self, work, task):
         Remembering.count += 1
-        key = repr((task.lab, task.cells, task.notes, task.custom, task.thorough))
+        key = repr((task.lab, task.cells, task.notes, task.custom))
         if key not in self.outcomes:
-            self.outcomes[key] = work(task)
+            self.outcomes[key] = work(replace(task, thorough=False))
         future = Future()
         future.set_result(json.loads(json.dumps(self.outcomes[key])))
         return future

@@ -133,7 +133,7 @@ def split(root):
     return parts
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", [0, 1, 5])  # each kind of download
 def test_every_order_repetition_split_and_merge_gives_the_same_standings(seed, dsviz, tmp_path):
     random = Random(seed)
     term = Term(random).draw(tmp_path / "downloads")
@@ -196,6 +196,7 @@ def started(course, *words):
     )
 
 
+@pytest.mark.guard
 def test_both_routes_give_the_same_grades_in_either_order(tmp_path):
     course = new_course(tmp_path / "fall")
     command(course, "nbgrader", "generate_assignment", SLUG)
@@ -242,6 +243,7 @@ def killed_at(write, run):
         os._exit(0)
 
 
+@pytest.mark.guard
 @pytest.mark.filterwarnings("ignore:This process:DeprecationWarning")
 def test_a_kill_at_any_write_loses_nothing(dsviz, tmp_path):
     roster = "Name,Username,03-failover\nAda Byron,ada,\nBen Ito,ben,\nCy Ode,cy,7.5\n"

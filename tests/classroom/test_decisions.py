@@ -13,6 +13,9 @@ from classroom.test_late_work import RULE, TERM, attempt
 from classroom.test_platforms import NB, OTHER, SLUG, table
 from classroom.test_students import put, zipped
 
+pytestmark = pytest.mark.guard
+
+
 CANVAS = f"Student,ID,SIS Login ID,Section,{SLUG}\nPoints Possible,,,,10\n"
 
 

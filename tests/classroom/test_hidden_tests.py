@@ -154,6 +154,7 @@ def test_the_budget_multiplies_the_search(course):
     assert Course(course).lab(OWN)._searches[0].runs == 3 * runs
 
 
+@pytest.mark.guard
 def test_neither_a_handout_nor_a_sandbox_gets_them(course, grade, monkeypatch):
     sent = [json.dumps(Course(course).master(OWN)).encode()]
     send, shake = nursery.Channel.send, nursery.Nursery._shakes_hands

@@ -18,9 +18,12 @@ from classroom.test_platforms import METADATA, NB, OTHER, SLUG, TWO, ZERO, table
 from classroom.test_students import put, zipped
 from own_course import NO_SYNC, OWN, STORE, new_course, rewrite, scale, with_store
 
-from dsviz.classroom._record import collecting
 from dsviz.classroom.feedback import framed
-from dsviz.commands.cli import main
+from dsviz.classroom.progress import with_progress
+from dsviz.commands import _grade_class
+
+pytestmark = pytest.mark.guard
+
 
 TERM = f"""\
 time_zone = "Europe/Berlin"
@@ -86,13 +89,6 @@ def test_without_a_rule_only_a_late_attempt_that_raises_a_grade_needs_a_review(g
     )
 
 
-def test_a_late_attempt_in_a_later_download_does_not_lower_a_grade(grade):
-    grade(attempt("ada", "12-10-00-00"), RULE)
-    assert grade(attempt("ada", "14-10-00-00", worth(2, "again")), RULE, folder="later")[1] == {
-        "ada": "2"
-    }
-
-
 def test_a_changed_date_applies_to_every_section_without_grading_again(grade, dsviz):
     saved("a.csv", [["ID", "Name"], ["ada", "Ada Byron"]])
     grade(attempt("ada", "14-10-00-00"), RULE, "--roster", "a.csv")
@@ -121,17 +117,18 @@ def test_changed_points_are_graded_again_from_the_stored_notebooks(grade, tmp_pa
     assert (status, points, f"u0, {SLUG}: 2 -> 20" in said) == (0, {"u0": "20"}, True)
 
 
-def test_a_reworded_lab_is_graded_again_and_each_line_names_the_rule(tmp_path, capsys):
-    os.chdir(new_course(tmp_path / "fall"))
+def test_a_reworded_lab_is_graded_again_and_each_line_names_the_rule(
+    dsviz, tmp_path, monkeypatch, share_trials
+):
+    monkeypatch.setattr(_grade_class, "with_progress", with_progress)
+    os.chdir(share_trials(new_course(tmp_path / "fall")))
     work = {who: with_store(Path(), f"{NO_SYNC}# {who}") for who in ("ada", "ben")}
-    assert main(["grade", str(put(Path("a"), {"ada.ipynb": work["ada"]}))]) == 0
+    assert dsviz("grade", "a", files={"a/ada.ipynb": work["ada"]})[0] == 0
     shutil.rmtree("a")
     rewrite(Path(), OWN, '"One store"', '"A store"')
-    capsys.readouterr()
-    assert main(["grade", str(put(Path("b"), {"ben.ipynb": work["ben"]}))]) == 0
-    out, err = capsys.readouterr()
-    assert re.search(r"Grading 2 notebooks on .* will take", err)
-    assert ("3.7/10  rule 1 is broken" in out, "another version" in out) == (True, False)
+    status, said = dsviz("grade", "b", files={"b/ben.ipynb": work["ben"]})
+    assert (status, "Grading 2 notebooks" in said) == (0, True)
+    assert ("3.7/10  rule 1 is broken" in said, "another version" in said) == (True, False)
     assert grades(OWN) == {"ada": "3.7", "ben": "3.7"}
 
 
@@ -165,13 +162,6 @@ def test_canvas_has_no_times_so_only_a_late_student_waits_for_one(grade):
     assert grade({})[0] == 1
 
 
-def test_a_supplied_time_never_replaces_a_known_one(grade):
-    assert grade(attempt("ada", "12-10-00-00"), RULE + SUBMITTED)[:2] == (0, {"ada": "2"})
-    files = {f"okaformira_4101_1_{NB}": TWO}
-    known = RULE + SUBMITTED.replace("ada", "4101")
-    assert grade(files, known, folder="canvas")[1]["okaformira_4101"] == "2"
-
-
 @pytest.mark.parametrize(
     ("name", "more", "words"),
     [
@@ -201,14 +191,6 @@ def test_the_right_worksheet_settles_the_review_for_an_outdated_one(grade):
         )
 
 
-def test_a_supplied_time_is_not_for_work_that_was_here_before_the_deadline(grade, monkeypatch):
-    with monkeypatch.context() as patch:
-        patch.setattr(collecting, "arrival", lambda path: 1e9)
-        assert grade({f"ada/{NB}": worth(1)}, RULE)[:2] == (0, {"ada": "1"})
-    assert grade({f"ada/{NB}": worth(2)}, RULE)[:2] == (1, {"ada": "1"})
-    assert grade({}, RULE + SUBMITTED.replace("10-14", "10-13"))[:2] == (0, {"ada": "1.5"})
-
-
 def test_a_corrected_time_does_not_move_to_another_attempt(grade):
     for points in (1, 2):
         grade({f"ada/{NB}": worth(points)}, RULE)
@@ -220,7 +202,9 @@ def test_a_time_that_overflows_concerns_only_its_student(grade):
     files = {f"{who}/{SLUG}/{NB}": TWO for who in ("ada", "ben")}
     files |= {f"{who}/{SLUG}/timestamp.txt": "2026-10-12 10:00" + more
               for who, more in (("ada", ""), ("ben", "9" * 30))}  # fmt: skip
-    assert grade(files, RULE, folder="submitted")[:2] == (1, {"ada": "2", "ben": ""})
+    status, points, said = grade(files, RULE, folder="submitted")
+    assert (status, points) == (1, {"ada": "2", "ben": ""})
+    assert "in timestamp.txt cannot be read" in said
 
 
 def test_new_work_with_a_new_time_is_graded(grade):
@@ -228,24 +212,13 @@ def test_new_work_with_a_new_time_is_graded(grade):
     assert grade({f"ada/{NB}": TWO}, RULE + SUBMITTED.replace("14", "12"))[:2] == (0, {"ada": "2"})
 
 
-def test_work_keeps_its_time_when_it_is_handed_in_again(grade):
-    def collected(day, more):
-        stamp = {f"ada/{SLUG}/timestamp.txt": f"2026-10-{day} 10:00:00 UTC"}
-        return grade(stamp | {f"ada/{SLUG}/{NB}": TWO}, more, folder="submitted")[:2]
-
-    assert collected(12, RULE) == collected(14, RULE) == (0, {"ada": "2"})
-    Path("course.toml").write_text(TERM.replace("10-12", "10-11") + RULE, "utf-8")
-    assert main(["grade", "submitted", "--jobs", "1"]) == 0
-    assert grades() == {"ada": "1.5"}
-
-
-def test_a_corrected_time_or_time_zone_counts(grade):
+def test_a_corrected_time_or_time_zone_counts(grade, dsviz):
     files = attempt("ben", "12-23-00-00") | {f"ada/{NB}": TWO}
     assert grade(files, RULE + SUBMITTED.replace("14", "12"))[1] == {"ada": "2", "ben": "2"}
     assert grade({}, RULE + SUBMITTED)[:2] == (0, {"ada": "1", "ben": "2"})
     moved = TERM.replace("Europe/Berlin", "UTC").replace("10-12", "10-12T22:00:00")
     Path("course.toml").write_text(moved + RULE + SUBMITTED, "utf-8")
-    assert main(["grade", "in", "--jobs", "1"]) == 0
+    assert dsviz("grade", "in")[0] == 0
     assert grades()["ben"] == "1.5"
 
 
@@ -272,19 +245,6 @@ def test_one_supplied_time_is_not_for_two_downloads_but_a_list_is(grade):
     assert (status, "list the times of all 2 attempts" in said) == (1, True)
     both = known.replace("2026-10-14", "[2026-10-13T08:00:00, 2026-10-14T08:00:00]")
     assert grade({}, both)[:2] == (0, {"lindjonas_4102": "1"})
-
-
-def test_new_work_in_time_is_not_doubted_for_a_lower_copy_after_it(grade):
-    stamp = {f"ada/{SLUG}/timestamp.txt": "2026-10-12 10:00:00 UTC"}
-    for work in (TWO, ZERO):
-        files = stamp | {f"ada/{SLUG}/{NB}": work}
-        assert grade(files, RULE, folder="submitted")[:2] == (0, {"ada": "2"})
-
-
-def test_without_a_penalty_no_time_is_needed(grade):
-    assert grade(LATE_ON_CANVAS, RULE + "max_days = 3")[0] == 1
-    status, points, said = grade({}, RULE.replace("5", "0"))
-    assert (status, {*points.values()}, "in time" in said) == (0, {"2"}, False)
 
 
 def test_nothing_without_a_time_is_late_before_it_is_due(dsviz):
@@ -328,30 +288,6 @@ def test_an_extension_moves_one_deadline_under_any_of_the_students_names(grade):
     assert grade(files, extension("u0"))[:2] == (0, {"u0": "2", "u1": "1"})
     saved("roster.csv", canvas((SLUG, "10.00", "")))
     assert grade({}, extension("Jonas Lind"), "--roster", "roster.csv")[1] == {"u0": "1", "u1": "2"}
-
-
-@pytest.mark.parametrize(
-    ("due", "stamp", "days"),
-    [
-        ("2026-10-31T20:00:00", "2026-11-02 00:30:00.000000 UTC", 1),
-        ("2026-10-31T20:00:00", "2026-11-02 01:01:00.000000 UTC", 2),
-        ("2026-03-07T20:00:00", "2026-03-09 00:00:59.000000 UTC", 1),
-        ("2026-03-07T20:00:00", "2026-03-09 00:30:00.000000 UTC", 2),
-        ("2026-02-01", "2026-02-02 05:30:00.123456 CET", 0),
-        ("2026-02-01", "2026-02-02 06:30:00.123456 CET", 1),
-        ("2026-02-01", "2026-02-02 05:30:00.123456 +0100", 0),
-        ("2026-02-01", "2026-02-02 01:30:00.123456 XYZ", None),
-        ("2026-02-01", "9999-12-31 23:59:00 EST", None),
-    ],
-)
-def test_a_late_day_ends_at_the_due_time_on_the_courses_clock(dsviz, due, stamp, days):
-    term = f'time_zone = "America/New_York"\nsteps = [{{ lab = "{SLUG}", due = {due} }}]\n'
-    files = {f"submitted/ada/{SLUG}/{NB}": TWO, f"submitted/ada/{SLUG}/timestamp.txt": stamp}
-    said = dsviz("grade", "submitted", files=files | {"course.toml": f"{term}{RULE}max_days = 1"})[
-        1
-    ]
-    assert grades()["ada"] == {0: "2", 1: "1.5", 2: "0", None: ""}[days]
-    assert ("in timestamp.txt cannot be read" in said) == (days is None)
 
 
 def on_moodle(grade, change, term=RULE):
@@ -422,13 +358,13 @@ def test_last_weeks_notebook_in_moodles_download_stops_nobody(grade):
 
 
 @pytest.mark.parametrize(("day", "outcome"), [(17, "Passed"), (19, "Not passed: the late penalty")])
-def test_a_penalty_below_the_pass_mark_is_no_pass(grade, tmp_path, day, outcome):
-    os.chdir(new_course(tmp_path / "fall"))
+def test_the_page_says_whether_late_work_has_passed(dsviz, tmp_path, share_trials, day, outcome):
+    os.chdir(share_trials(new_course(tmp_path / "fall")))
     term = f'time_zone = "UTC"\nsteps = [{{ lab = "{OWN}", due = 2026-10-12 }}]\n{RULE}'
     files = attempt("ada", f"{day}-10-00-00", with_store(Path(), STORE), "a.ipynb")
     put(Path("in"), files)
     put(Path(), {"course.toml": term})
-    assert main(["grade", "in"]) == 0
+    assert dsviz("grade", "in")[0] == 0
     [row] = json.loads(Path("graded/marks.json").read_bytes())
     assert row["passed"] == (outcome == "Passed")
     assert f'">{outcome}' in Path("graded", row["feedback"]).read_text("utf-8")

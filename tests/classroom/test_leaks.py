@@ -26,6 +26,9 @@ from dsviz.grading.sandbox import _visible, nursery
 from dsviz.student_package.contents import student_files
 from dsviz.student_package.edition import edition_in
 
+pytestmark = pytest.mark.guard
+
+
 OURS = "00-your-first-node"
 PRIVATE = re.compile("self\\.data|self\\.disk|NeverSyncs|power_loss_after")
 READ = '        self.reply(msg, "ok", value=self.data.get(msg.key))\n'

@@ -5,11 +5,11 @@ import dataclasses
 import json
 import os
 import re
-import subprocess
 import sys
 from html import unescape
 
 import pytest
+from forked import run_module
 from labtools import ROOT, notebook, released_lab, written
 from nbgrader.api import Gradebook
 
@@ -25,17 +25,10 @@ PATH = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]  # nbgr
 
 def command(folder, *words, seconds=280, status=0):
     """Run a command as a person would, and return what it said."""
-    run = subprocess.run(
-        [sys.executable, "-m", *words],
-        cwd=folder,
-        env=os.environ | {"PYTHONPATH": str(ROOT), "PATH": PATH},
-        capture_output=True,
-        text=True,
-        timeout=seconds,
-        check=False,
-    )
-    assert run.returncode == status, run.stdout + run.stderr
-    return run.stdout + run.stderr
+    environment = os.environ | {"PYTHONPATH": str(ROOT), "PATH": PATH}
+    ended, said = run_module(words, folder, environment, seconds)
+    assert ended == status, said
+    return said
 
 
 def exported(course, column="score"):

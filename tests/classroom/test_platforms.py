@@ -9,7 +9,6 @@ from classroom.test_students import put, zipped
 from labtools import ROOT, notebook
 
 from dsviz.classroom.layout import collect
-from dsviz.commands.cli import main
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.python_version import NewerPythonError, Written, refuse_if_too_new
 from dsviz.grading.grade import grade
@@ -59,17 +58,9 @@ def overview(path="graded/grades.csv"):
 
 
 @pytest.fixture
-def graded(tmp_path, monkeypatch, capsys):
+def graded(dsviz):
     """Runs `dsviz grade` in a folder with these files; returns the status and what it printed."""
-    monkeypatch.chdir(tmp_path)
-
-    def run(files, *arguments):
-        put(tmp_path, files)
-        status = main(["grade", *arguments, "--jobs", "1"])
-        said = capsys.readouterr()
-        return status, said.out + said.err
-
-    return run
+    return lambda files, *arguments: dsviz("grade", *arguments, files=files)
 
 
 EXPORTS = {

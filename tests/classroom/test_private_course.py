@@ -9,6 +9,9 @@ import pytest
 from dsviz.classroom.course import make_course
 from dsviz.grading.lab import all_labs
 
+pytestmark = pytest.mark.guard
+
+
 LAB = min(all_labs())
 
 

@@ -23,6 +23,9 @@ from dsviz.classroom.course import make_course
 from dsviz.grading.lab import lab_named
 from dsviz.grading.submission import submitted
 
+pytestmark = pytest.mark.guard
+
+
 ROSTER = f'Student,ID,SIS Login ID,Section,{SLUG}\nPoints Possible,,,,10\n"Byron, Ada",41,a,A,\n'
 WEEK = {f"in/byronada_41_1_{NB}": worth(2), "r.csv": ROSTER}
 

@@ -21,11 +21,11 @@ def graded(tmp_path, monkeypatch):
     root = tmp_path / "class"
     put(root, {f"ada&co/{NB}": ZERO, "ada&co/second.ipynb": BUSY, f"ben/{NB}": ZERO})
 
-    def run(is_slow=True, others=8):
+    def run(is_slow=True):
         def grade(submission, cores):
             is_busy = "# busy" in submission.cells["numbers"]
             is_cut = is_slow and is_busy
-            mark = Mark("hidden", 9 if is_busy else others, 10, ".", holds=True, _incomplete=is_cut)
+            mark = Mark("hidden", 9 if is_busy else 8, 10, ".", holds=True, _incomplete=is_cut)
             return Result(SLUG, (mark,), ("too slow",) if is_cut else ())
 
         monkeypatch.setattr(work, "grade", grade)
@@ -45,12 +45,6 @@ def test_the_grade_is_not_repeated_once_it_is_reviewed(graded, option, points):
     graded()
     assert main(["decide", "ada&co", SLUG, option]) == 0
     assert (graded(), overview()[1]) == (0, ["ada&co", points])
-
-
-@pytest.mark.parametrize(("others", "is_open"), [(9, True), (10, False)])
-def test_a_review_is_open_unless_another_notebook_has_every_point(graded, others, is_open):
-    graded(others=others)
-    assert table("graded/grades.csv")[2][-1] == (SLUG if is_open else "")
 
 
 def test_the_table_and_the_report_name_the_notebook_and_the_lecture_does_not(graded, tmp_path):

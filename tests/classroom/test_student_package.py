@@ -223,6 +223,7 @@ def origin_of(name):
     return f"dsviz/notebooks/course/{slug}.ipynb"
 
 
+@pytest.mark.guard
 def test_no_file_has_the_code_of_a_solution(student):
     assert {(slug, step, origin_of(name)) for slug, step, name in copies(student)} == TAUGHT
 
@@ -288,6 +289,7 @@ def answers_in(texts):
     return found
 
 
+@pytest.mark.guard
 def test_no_file_has_an_answer(student):
     assert answers_in(student) == set()
 

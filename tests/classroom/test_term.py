@@ -21,6 +21,9 @@ from dsviz.commands import _grade_class
 from dsviz.commands.cli import main
 from dsviz.grading.lab import lab_named
 
+pytestmark = pytest.mark.guard
+
+
 MIRA, JONAS, EMI = (
     f"{one}_{NB}" for one in ("okaformira_4101_1", "lindjonas_4102_2", "satoemi_4103_3")
 )
@@ -32,8 +35,14 @@ BLANK = (ROOT / "labs" / FIRST / f"{FIRST}.ipynb").read_bytes()
 
 
 @pytest.fixture
-def grade(tmp_path, capsys):
+def grade(dsviz):
     """Put files into the current folder, and grade. Returns the status and what was printed."""
+    return lambda files, *words: dsviz("grade", *words, files=files)
+
+
+@pytest.fixture
+def with_workers(tmp_path, capsys):
+    """The same with real workers, which search as long as they do for a class."""
 
     def run(files, *words):
         put(tmp_path, files)
@@ -86,11 +95,11 @@ def students_in(name):
 # The grade is right -----------------------------------------------------------------------------
 
 
-def test_a_class_is_graded_thoroughly_and_a_learner_is_not(grade):
-    assert '"thorough"' not in grade({f"in/ada/{NB}": TWO}, f"in/ada/{NB}", "--json")[1]
-    assert grade({}, "in")[0] == 0
+def test_a_class_is_graded_thoroughly_and_a_learner_is_not(with_workers):
+    assert '"thorough"' not in with_workers({f"in/ada/{NB}": TWO}, f"in/ada/{NB}", "--json")[1]
+    assert with_workers({}, "in")[0] == 0
     assert marks()[0]["thorough"]
-    assert grade({}, "in", "--thorough")[0] == 0
+    assert with_workers({}, "in", "--thorough")[0] == 0
 
 
 def test_one_notebook_in_a_course_folder_gets_the_grade_of_its_class(grade):
@@ -102,12 +111,12 @@ def test_one_notebook_in_a_course_folder_gets_the_grade_of_its_class(grade):
 
 
 @pytest.mark.usefixtures("platform")
-def test_a_preview_says_so_and_has_nothing_to_import(grade):
-    status, said = grade({f"in/{MIRA}": TWO}, "in", "--roster", "roster.csv", "--quick")
+def test_a_preview_says_so_and_has_nothing_to_import(with_workers):
+    status, said = with_workers({f"in/{MIRA}": TWO}, "in", "--roster", "roster.csv", "--quick")
     assert (status, "only a preview" in said) == (0, True)
     assert all_lines("graded/preview/grades.csv")[-1] == ["okaformira_4101", "2"]
     assert not [*Path("graded").rglob("canvas*"), *Path("graded").rglob("facts")]
-    assert grade({}, "in", "--roster", "roster.csv")[0] == 0
+    assert with_workers({}, "in", "--roster", "roster.csv")[0] == 0
     assert (marks()[0]["thorough"], students_in(IMPORT)) == (True, ["4101"])
 
 
@@ -332,12 +341,12 @@ def test_what_cannot_be_graded_replaces_no_grade_but_that_of_a_blank_copy(cells,
 
 @pytest.mark.usefixtures("platform")
 @pytest.mark.parametrize("words", [("--column", "Exam"), ("--executor", "far"), ("--secret", "no")])
-def test_a_command_that_stops_has_changed_nothing(words, grade):
+def test_a_command_that_stops_has_changed_nothing(words, with_workers):
     for _ in range(2):  # in a new folder, and in one with grades
         before = snapshot() | {Path("in", MIRA): TWO.encode()}
-        assert grade({f"in/{MIRA}": TWO}, *WEEK, *words)[0] == 2
+        assert with_workers({f"in/{MIRA}": TWO}, *WEEK, *words)[0] == 2
         assert snapshot() == before
-        grade({}, *WEEK)
+        with_workers({}, *WEEK)
 
 
 def test_an_interrupted_run_keeps_its_results_and_the_next_one_goes_on(grade, monkeypatch):

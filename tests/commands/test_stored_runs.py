@@ -8,6 +8,9 @@ import pytest
 from dsviz import Scenario
 from dsviz.commands.cli import main
 
+pytestmark = pytest.mark.guard
+
+
 RELEASED = Path(__file__).parents[1] / "released"
 FIRST, SECOND = (json.loads((RELEASED / f"found-run-{n}.json").read_bytes())[0] for n in (1, 2))
 

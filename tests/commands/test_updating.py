@@ -96,6 +96,7 @@ def test_an_untouched_copy_becomes_the_new_release(release, mine):
     assert files(mine) == files(clone)
 
 
+@pytest.mark.guard
 def test_a_lesson_that_was_only_run_is_corrected_and_backed_up(release, mine, capsys):
     run_and_save(mine / LESSON)
     saved = (mine / LESSON).read_bytes()
@@ -203,6 +204,7 @@ def test_an_edit_in_the_clone_is_never_taken_for_the_original(release, tmp_path,
     assert (tmp_path / "mine" / LAB).read_bytes() == edited
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("error", [OSError(28, "No space left on device"), KeyboardInterrupt()])
 def test_an_update_that_stops_at_any_write_is_completed(release, mine, monkeypatch, capsys, error):
     run_and_save(mine / OTHER)
@@ -239,6 +241,7 @@ def test_what_an_earlier_release_left_on_a_full_disk_is_repaired(release, mine, 
     assert files(mine / "course") == files(tmp_path / "clone/course")
 
 
+@pytest.mark.guard
 def test_a_damaged_notebook_is_kept_and_named(mine, capsys):
     (mine / LAB).write_text("<<<<<<< my work")
     cli.main(["course", str(mine), "--copy-only"])
@@ -353,6 +356,7 @@ def test_other_copies_of_an_earlier_release(tmp_path, way):
     assert_is_updated(new / "my-course", before)
 
 
+@pytest.mark.guard
 def test_a_half_solved_lab_in_a_released_copy_keeps_its_points(tmp_path, monkeypatch, capsys):
     monkeypatch.setenv("JUPYTER_DATA_DIR", str(tmp_path / "data"))
     old, name = old_clone(tmp_path, "62c91224"), "00-your-first-node/00-your-first-node.ipynb"

@@ -17,6 +17,8 @@ from dsviz.errors import DsvizError
 from dsviz.oncall._shop.catalog import incidents
 from dsviz.oncall._shop.site import Site
 
+pytestmark = pytest.mark.guard
+
 
 def answer(port, request, context=None):
     """Return the beginning of a server's answer, or nothing if it hangs up."""

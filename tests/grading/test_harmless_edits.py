@@ -101,7 +101,7 @@ def test_an_old_given_cell_is_recognized_in_any_layout(notebook):
 def test_a_bug_in_old_given_code_costs_nothing_in_the_grade_or_the_notebook(opened):
     slug = "19-log-based-storage"
     notebook = edited(slug, with_released_given())
-    assert grade(submitted(notebook, LABS[slug])).points == 10
+    assert _marked(submitted(notebook, LABS[slug])).points == 10
     work = opened(slug, notebook)
     work.passes(*work.answers, "search")
 

@@ -22,6 +22,9 @@ from dsviz.grading.lab import all_labs
 from dsviz.grading.practice import NotPassedError, check
 from dsviz.grading.submission import is_of_version1, source_of, submitted
 
+pytestmark = pytest.mark.guard
+
+
 LABS = all_labs()
 OLD, FIRST = "05-idempotence", "00-your-first-node"
 REASON = (

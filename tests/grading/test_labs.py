@@ -28,9 +28,13 @@ every_lab = pytest.mark.parametrize("lab", LABS.values(), ids=list(LABS))
 every_lab_and_problem = pytest.mark.parametrize("lab", all_labs().values(), ids=list(all_labs()))
 
 
-def every(kind: str, part: slice = slice(None)):
-    """Parametrize over this part of each lab's answers of this kind."""
-    chosen = [answer for slug in LABS for answer in answers(kind, slug)[part]]
+def every(kind: str):
+    """Parametrize over each lab's answers of this kind. Its first wrong one is a guard."""
+    chosen = [
+        pytest.param(answer, marks=[pytest.mark.guard] * (kind == "wrong" and place == 0))
+        for slug in LABS
+        for place, answer in enumerate(answers(kind, slug))
+    ]
     return pytest.mark.parametrize("answer", chosen, ids=lambda a: f"{a.lab.slug}-{a.name}")
 
 
@@ -44,20 +48,15 @@ def unwritten(lab: Lab) -> list[str]:
     return list(everything_is_written(read(lab.slug))) if there else []
 
 
+@pytest.mark.guard
 @every_lab_and_problem
 def test_the_solution_gets_every_point(lab):
     found = grade(solution(lab))
     assert (found.points, found.max) == (10, 10), told(found)
 
 
-@every("right", slice(1))
+@every("right")
 def test_a_differently_built_answer_gets_every_point(answer):
-    found = result(answer)
-    assert (found.points, found.max) == (10, 10), told(found)
-
-
-@every("right", slice(1, None))
-def test_another_right_answer_gets_every_point(answer):
     found = result(answer)
     assert (found.points, found.max) == (10, 10), told(found)
 
@@ -75,18 +74,8 @@ def test_the_unsolved_lab_gets_nothing_and_is_told_what_is_missing(lab):
         assert "StandIn" not in given.sentence
 
 
-@every("wrong", slice(1))
-def test_the_first_wrong_answer_fails_and_is_told_why(answer):
-    fails_and_is_told_why(answer, result(answer, brief=True), brief=True)
-
-
-@every("wrong", slice(1, 3))
-def test_the_next_two_wrong_answers_fail_and_are_told_why(answer):
-    fails_and_is_told_why(answer, result(answer, brief=True), brief=True)
-
-
-@every("wrong", slice(3, None))
-def test_another_wrong_answer_fails_and_is_told_why(answer):
+@every("wrong")
+def test_a_wrong_answer_fails_and_is_told_why(answer):
     fails_and_is_told_why(answer, result(answer, brief=True), brief=True)
 
 
@@ -103,13 +92,13 @@ def test_an_answer_that_is_stronger_than_asked_passes_and_loses_one_visible_chec
     assert found.points >= 7
 
 
-@every_lab
-def test_processes_of_their_own_change_no_mark_and_no_hint(lab, tmp_path):
-    """The slow tests in `test_class.py` make this comparison for every answer."""
-    for answer in answers("wrong", lab.slug)[:1]:
-        made = read_submission(written(tmp_path, notebook(lab.slug, answer.cells)))
-        apart = grade(dataclasses.replace(made, lab=submitted(answer).lab))
-        assert told(apart) == told(result(answer))
+@pytest.mark.parametrize("slug", ["00-your-first-node", "04-quorum", "18-write-ahead-log"])
+def test_processes_of_their_own_change_no_mark_and_no_hint(slug, tmp_path):
+    """The slow tests in `test_class.py` make this comparison for every answer to every lab."""
+    answer = answers("wrong", slug)[0]
+    made = read_submission(written(tmp_path, notebook(slug, answer.cells)))
+    apart = grade(dataclasses.replace(made, lab=submitted(answer).lab))
+    assert told(apart) == told(result(answer))
 
 
 @every_lab

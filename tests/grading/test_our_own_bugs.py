@@ -15,6 +15,9 @@ from dsviz.grading.properties import no_errors
 from dsviz.grading.source import compiled, executed
 from dsviz.grading.submission import source_of, submitted
 
+pytestmark = pytest.mark.guard
+
+
 LAB = lab_named("00-your-first-node")
 
 

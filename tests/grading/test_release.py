@@ -13,6 +13,9 @@ from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
 from dsviz.grading.release import blanked, release
 
+pytestmark = pytest.mark.guard
+
+
 SOLUTIONS, LABS = ROOT / "solutions", ROOT / "labs"
 FORBIDDEN = ("BEGIN SOLUTION", "END SOLUTION", "HIDDEN TESTS", "MARK SCHEME")
 

@@ -12,6 +12,9 @@ from dsviz.errors import DsvizError
 from dsviz.grading.grade import mark, mark_questions
 from dsviz.grading.submission import literal, read_submission
 
+pytestmark = pytest.mark.guard
+
+
 installed = small_lab.installed
 LAB = small_lab.LAB
 SLUG = "04-quorum"

@@ -11,6 +11,9 @@ from dsviz.real import _disk
 from dsviz.real._codec import Decoder
 from dsviz.sim.disk import Disk
 
+pytestmark = pytest.mark.guard
+
+
 HOST = SimpleNamespace(name="n", handler_time=lambda: 0.0, effect=lambda *_: None)
 
 

@@ -42,6 +42,7 @@ def files_in(folder):
     return [path.read_bytes() for path in folder.rglob("*") if path.is_file()]
 
 
+@pytest.mark.guard
 @pytest.mark.parametrize("solutions", [False, True])
 def test_the_package_has_a_graded_rounds_answer_only_with_the_solutions(solutions):
     files = student_files(solutions=solutions)

@@ -1,6 +1,10 @@
 """A seed gives the same trace as in the last release, byte for byte, on every machine."""
 
+import pytest
 from digests import assert_equal_everywhere, digests_under
+
+pytestmark = pytest.mark.guard
+
 
 #: Prints a digest for each run that a hunt has stored, and for some with many faults.
 DIGESTS = """

@@ -7,6 +7,9 @@ from dsviz import Crash, DsvizError, Player, Restart, tour
 from dsviz.widgets._link_text import link_as_text
 from dsviz.widgets.links import encoded
 
+pytestmark = pytest.mark.guard
+
+
 CRASH, RESTART = Crash("leader", at=120), Restart("leader", at=200)
 
 

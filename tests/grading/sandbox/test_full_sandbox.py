@@ -14,6 +14,9 @@ from dsviz.errors import DsvizError
 from dsviz.grading.sandbox import nursery
 from dsviz.grading.sandbox.isolation import require_full_sandbox, steps_to_full_sandbox
 
+pytestmark = pytest.mark.guard
+
+
 PROBE = "from dsviz.grading.sandbox.isolation import *; print(isolation_here())"
 
 

@@ -30,6 +30,9 @@ from dsviz.grading.submission import Submission, parsed, read_submission
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
 
+pytestmark = pytest.mark.guard
+
+
 LAB = small_lab.LAB
 FILES = sorted((ROOT / "tests" / "hostile").glob("*.py"))
 FIRST = next(check for check in LAB.checks if check.points)

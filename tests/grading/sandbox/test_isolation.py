@@ -17,6 +17,8 @@ from dsviz.sim.faults import Crash, Restart
 from dsviz.sim.node import Client, Op
 from dsviz.sim.scenario import Scenario
 
+pytestmark = pytest.mark.guard
+
 
 @pytest.mark.parametrize(
     "body",
