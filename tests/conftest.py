@@ -126,11 +126,12 @@ def _is_among(item, entries):
 
 
 def _group(item, slugs):
-    """Return what a test has in common with others: a browser, the engines, what was computed for
-    a concept, or the file that it stands in."""
-    kinds = (kind for kind in ("browser", "engine") if item.get_closest_marker(kind))
-    whose = (slug for slug in slugs if slug in item.nodeid)
-    return next(kinds, None) or next(whose, None) or item.path.stem
+    """Return what a test shares with others: its file's pages, the engines, or a concept's runs."""
+    if item.get_closest_marker("browser"):
+        return f"browser-{item.path.stem}"
+    if item.get_closest_marker("engine"):
+        return "engine"
+    return next((slug for slug in slugs if slug in item.nodeid), item.path.stem)
 
 
 @pytest.fixture

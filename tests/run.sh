@@ -24,6 +24,7 @@ scratch=$(mktemp -d) || exit 1
 wrapper=  # a script through which a step runs pytest
 background=  # the process id of the untimed tests, while they run beside the steps
 trap '[ -z "$background" ] || kill -- "-$background" 2>/dev/null; rm -rf "$scratch"' EXIT
+trap 'exit 130' INT # pytest handles Ctrl-C, so the next step would begin
 
 # What a person has set up or answered on this machine must not change what the tests see.
 export IPYTHONDIR=$scratch/ipython JUPYTER_CONFIG_DIR=$scratch/jupyter DSVIZ_HOME=$scratch/dsviz
@@ -126,9 +127,9 @@ finish_untimed() {
     return $code
 }
 
-# Real browsers and real servers are timed, so they compete only with each other: one worker
-# has a browser, the other an engine, which mostly waits. A busy machine may still starve a server
-# of seconds that it needs: what failed is tried once more, and both outcomes are in the report.
+# Real browsers and real servers have deadlines, so they compete only with each other. A busy
+# machine may still starve one of seconds that it needs: what failed is tried once more, and both
+# outcomes are in the report.
 serial() {
     tests "browser|engine" -m "(browser or engine) and not slow" -n 2 --dist loadgroup \
         --reruns 1 --max-suite-reruns 3 --rerun-show-tracebacks || none_is_fine $?

@@ -27,7 +27,7 @@ def test_a_last_paragraph_stays_open_only_if_it_is_todays(tab, is_older):
     expect(learner.cell("idea-look").locator(".ds-cover")).to_be_visible()
     assert not text.first.is_visible()
     assert text.last.is_visible() != is_older
-    learner.use("e1-fix", "Show the result")
+    learner.use("e1-fix", "Show the player")
     expect(text.first).to_be_visible()
     expect(text.last).to_be_visible()
 

@@ -49,9 +49,7 @@ def _row(name: str) -> str:
 
 
 def seconds_of(result: Result) -> float:
-    """Return what a test adds to a run on two cores, where most share them with one other."""
-    if result.kind == "browser":  # only one runs at a time
-        return result.wall
+    """Return what a test adds to a run on two cores, which it shares with one other test."""
     if result.kind == "untimed":  # it may have been paused
         return result.cpu / 2
     return max(result.cpu, result.wall) / 2
