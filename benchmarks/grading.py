@@ -24,8 +24,8 @@ from pathlib import Path
 from typing import Any
 
 from benchmarks.table import Row, against, printed, reaching, store
-from dsviz.classroom.many import Row as Marked
-from dsviz.classroom.many import executor_of, local
+from dsviz.classroom.workers.many import Row as Marked
+from dsviz.classroom.workers.many import executor_of, local
 from dsviz.content._steps import is_problem
 from dsviz.grading.lab import Lab, all_labs, lab_named
 

@@ -20,21 +20,22 @@ from typing import Any
 
 from benchmarks.grading import ROOT, answers, notebook
 from benchmarks.table import Row, printed, reaching
-from dsviz.classroom._folder import course_in
-from dsviz.classroom._record.collecting import Collector, Download, assignments_of, labs_of
-from dsviz.classroom._record.facts import Result
-from dsviz.classroom._record.grading import with_marks
-from dsviz.classroom._record.notebooks import trimmed
-from dsviz.classroom._record.policy import definition_of
-from dsviz.classroom._record.record import Record
-from dsviz.classroom._record.store import Additions
-from dsviz.classroom.course import make_course
-from dsviz.classroom.gradebook import Choices, Gradebook
-from dsviz.classroom.layout import Entry
-from dsviz.classroom.platforms import CANVAS, Person, Submitter
-from dsviz.classroom.roster import Roster
-from dsviz.classroom.spreadsheet import sheet_bytes
-from dsviz.classroom.work import graded, task_of
+from dsviz.classroom.course.creating import make_course
+from dsviz.classroom.course.folder import course_in
+from dsviz.classroom.output.folder import Record
+from dsviz.classroom.platforms.gradebook import Choices, Gradebook
+from dsviz.classroom.platforms.roster import Roster
+from dsviz.classroom.platforms.spreadsheet import sheet_bytes
+from dsviz.classroom.platforms.submitters import Person, Submitter
+from dsviz.classroom.record.facts import Result
+from dsviz.classroom.record.names import CANVAS
+from dsviz.classroom.record.policy import definition_of
+from dsviz.classroom.record.store import Additions
+from dsviz.classroom.submissions.collecting import Collector, Download, assignments_of, labs_of
+from dsviz.classroom.submissions.layout import Entry
+from dsviz.classroom.submissions.notebooks import trimmed
+from dsviz.classroom.workers.grading import with_marks
+from dsviz.classroom.workers.work import graded, task_of
 from dsviz.grading.lab import all_labs, lab_named
 from dsviz.grading.submission import submitted
 

@@ -3,11 +3,11 @@
 import json
 from concurrent.futures import Future
 
-from dsviz.classroom._record.collecting import Collector, Download, assignments_of
-from dsviz.classroom._record.grading import Grader
-from dsviz.classroom._record.record import Record
-from dsviz.classroom.layout import collect
-from dsviz.classroom.many import run
+from dsviz.classroom.output.folder import Record
+from dsviz.classroom.submissions.collecting import Collector, Download, assignments_of
+from dsviz.classroom.submissions.layout import collect
+from dsviz.classroom.workers.grading import Grader
+from dsviz.classroom.workers.many import run
 
 PUBLIC = Grader("", thorough=False, sandboxed=False)
 

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import nbformat
 
-from dsviz.classroom._folder import Course
-from dsviz.classroom.course import make_course
+from dsviz.classroom.course.creating import make_course
+from dsviz.classroom.course.folder import Course
 from dsviz.commands.cli import main
 
 OWN = "store"

@@ -6,8 +6,8 @@ from multiprocessing import get_context
 
 import pytest
 
-from dsviz.classroom._question_sheets import _write_pages
-from dsviz.classroom.many import local
+from dsviz.classroom.reports.question_sheets import _write_pages
+from dsviz.classroom.workers.many import local
 from dsviz.grading.release import release
 
 

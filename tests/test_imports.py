@@ -87,7 +87,10 @@ HEAVY = {"IPython", "anywidget", "ipywidgets", "matplotlib", "networkx", "numpy"
 MAY_DRAW = {"draw", "widgets", "lesson", "authoring", "web", "oncall", "practice"}
 LAZY = {
     ("dsviz._cells.magics", "IPython"),  # for a cell that is no Python, if there is one
-    ("dsviz.classroom.similarity", "numpy"),  # compares a class for its report, as copydetect does
+    (
+        "dsviz.classroom.reports.similarity",
+        "numpy",
+    ),  # compares a class for its report, as copydetect does
     ("dsviz.check.serializability", "networkx"),  # for the cycles of a dependency graph
 }
 

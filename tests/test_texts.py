@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from dsviz.classroom.course import secret_in
+from dsviz.classroom.course.creating import secret_in
 from dsviz.commands.replay import replay
 from dsviz.errors import DsvizError
 from dsviz.grading.variant import seed_of

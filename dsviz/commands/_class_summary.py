@@ -9,16 +9,16 @@ from pathlib import Path
 from typing import Any
 
 from dsviz._prose import counted
-from dsviz.classroom._record import attention
-from dsviz.classroom._record.collecting import Collector
-from dsviz.classroom._record.deliveries import menu_for
-from dsviz.classroom._record.import_notes import ImportNotes
-from dsviz.classroom._record.record import Record, Written
-from dsviz.classroom._record.standings import Scored, Standing, State
-from dsviz.classroom._record.tables import marks_json
-from dsviz.classroom._record.views import Pages, name_of, row_of
-from dsviz.classroom.gradebook import Gradebook
-from dsviz.classroom.platforms import ANONYMOUS, GRADESCOPE
+from dsviz.classroom.output.folder import Record, Written
+from dsviz.classroom.platforms.gradebook import Gradebook
+from dsviz.classroom.record.names import ANONYMOUS, GRADESCOPE
+from dsviz.classroom.record.standings import Scored, Standing, State
+from dsviz.classroom.reports import attention
+from dsviz.classroom.reports.deliveries import menu_for
+from dsviz.classroom.reports.import_notes import ImportNotes
+from dsviz.classroom.reports.tables import marks_json
+from dsviz.classroom.reports.views import Pages, name_of, row_of
+from dsviz.classroom.submissions.collecting import Collector
 from dsviz.errors import _abridged
 from dsviz.grading.sandbox.isolation import lacking
 

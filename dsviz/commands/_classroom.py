@@ -89,8 +89,8 @@ def _decide(args: argparse.Namespace) -> int:
 
 
 def _classroom(args: argparse.Namespace) -> int:
-    from dsviz.classroom._folder import is_course_folder
-    from dsviz.classroom.course import make_course
+    from dsviz.classroom.course.creating import make_course
+    from dsviz.classroom.course.folder import is_course_folder
 
     if outer := next(filter(is_course_folder, args.folder.resolve().parents), None):
         raise DsvizError(f"{args.folder} would be inside the course {outer}; choose another place")
@@ -101,9 +101,9 @@ def _classroom(args: argparse.Namespace) -> int:
 def _new_lab(args: argparse.Namespace) -> int:
     from nbformat import v4, writes
 
-    from dsviz.classroom._edits import KERNEL
-    from dsviz.classroom._finding import find_course
-    from dsviz.classroom._folder import EXAMPLE, is_course_folder, why_no_name
+    from dsviz.classroom.course.edits import KERNEL
+    from dsviz.classroom.course.finding import find_course
+    from dsviz.classroom.course.folder import EXAMPLE, is_course_folder, why_no_name
     from dsviz.grading.lab import all_labs
 
     home = find_course()
@@ -121,7 +121,7 @@ def _new_lab(args: argparse.Namespace) -> int:
 
 
 def _student_package(args: argparse.Namespace) -> int:
-    from dsviz.classroom._finding import find_course
+    from dsviz.classroom.course.finding import find_course
     from dsviz.student_package import build_student_package
     from dsviz.student_package.edition import edition_in
 

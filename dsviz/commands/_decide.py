@@ -9,18 +9,18 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from dsviz.classroom._finding import find_course
-from dsviz.classroom._folder import course_in
-from dsviz.classroom._record.deadlines import extensions_in_force
-from dsviz.classroom._record.decisions import described, in_force, short
-from dsviz.classroom._record.erasing import own_hashes
-from dsviz.classroom._record.facts import Action, Decision, Extension, id_of
-from dsviz.classroom._record.people import handles_of
-from dsviz.classroom._record.record import Record, is_record
-from dsviz.classroom._record.standings import Scored, Standing, rival_groups
-from dsviz.classroom._record.students import Student
-from dsviz.classroom._term import in_words
-from dsviz.classroom.roster import _id, squashed
+from dsviz.classroom.course.finding import find_course
+from dsviz.classroom.course.folder import course_in
+from dsviz.classroom.output.folder import Record, is_record
+from dsviz.classroom.record.deadlines import extensions_in_force
+from dsviz.classroom.record.erasing import own_hashes
+from dsviz.classroom.record.facts import Action, Decision, Extension, id_of
+from dsviz.classroom.record.names import _id, squashed
+from dsviz.classroom.record.people import handles_of
+from dsviz.classroom.record.rulings import described, in_force, short
+from dsviz.classroom.record.standings import Scored, Standing, rival_groups
+from dsviz.classroom.record.students import Student
+from dsviz.classroom.record.term import in_words
 from dsviz.commands._class_summary import Summary
 from dsviz.commands._grade_class import OUT, read_nbgrader
 from dsviz.errors import DsvizError, listed

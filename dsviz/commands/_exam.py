@@ -37,11 +37,11 @@ def add_exam(commands: Any) -> None:
 
 
 def _exam(args: argparse.Namespace) -> int:
-    from dsviz.classroom import _exam as exams
-    from dsviz.classroom._exam_kinds import listing, offered
-    from dsviz.classroom._finding import find_course
-    from dsviz.classroom.course import secret_in
-    from dsviz.classroom.roster import Roster
+    from dsviz.classroom.course.creating import secret_in
+    from dsviz.classroom.course.finding import find_course
+    from dsviz.classroom.exams import exam as exams
+    from dsviz.classroom.exams.kinds import listing, offered
+    from dsviz.classroom.platforms.roster import Roster
 
     lessons = exams.lessons_named(args.lessons)
     if args.list:

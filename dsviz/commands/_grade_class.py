@@ -10,10 +10,18 @@ from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from dsviz.classroom._finding import find_course, is_among_submissions
-from dsviz.classroom._folder import Course, course_in
-from dsviz.classroom._question_sheets import write_sheets
-from dsviz.classroom._record.collecting import (
+from dsviz.classroom.course.creating import SECRET, secret_in
+from dsviz.classroom.course.finding import find_course, is_among_submissions
+from dsviz.classroom.course.folder import Course, course_in
+from dsviz.classroom.output.folder import PREVIEW, Record, create_folder, is_record
+from dsviz.classroom.platforms.gradebook import Choices, Gradebook, Labs
+from dsviz.classroom.platforms.packed import beneath, is_zip
+from dsviz.classroom.platforms.roster import Roster
+from dsviz.classroom.record.deadlines import Pair
+from dsviz.classroom.record.standings import Standing
+from dsviz.classroom.record.store import FOLDER
+from dsviz.classroom.reports.question_sheets import write_sheets
+from dsviz.classroom.submissions.collecting import (
     Collector,
     Download,
     assignments_of,
@@ -21,20 +29,12 @@ from dsviz.classroom._record.collecting import (
     known_notebooks,
     labs_of,
 )
-from dsviz.classroom._record.deadlines import Pair
-from dsviz.classroom._record.grading import Grader
-from dsviz.classroom._record.record import PREVIEW, Record, create_folder, is_record
-from dsviz.classroom._record.standings import Standing
-from dsviz.classroom._record.store import FOLDER
-from dsviz.classroom.course import SECRET, secret_in
-from dsviz.classroom.gradebook import Choices, Gradebook, Labs
-from dsviz.classroom.layout import Entry, collect
-from dsviz.classroom.many import Row, executor_of, jobs_of, run
-from dsviz.classroom.packed import beneath, is_zip
-from dsviz.classroom.progress import with_progress
-from dsviz.classroom.roster import Roster
-from dsviz.classroom.students import class_folder
-from dsviz.classroom.work import Task
+from dsviz.classroom.submissions.folders import class_folder
+from dsviz.classroom.submissions.layout import Entry, collect
+from dsviz.classroom.workers.grading import Grader
+from dsviz.classroom.workers.many import Row, executor_of, jobs_of, run
+from dsviz.classroom.workers.progress import with_progress
+from dsviz.classroom.workers.work import Task
 from dsviz.commands._class_summary import Summary
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import lab_named
@@ -175,8 +175,8 @@ def read_nbgrader(record: Record) -> None:
     """Add what was entered into nbgrader's gradebook, if this is the record that nbgrader uses."""
     is_shared = record.course and record.folder.resolve() == (record.home / OUT).resolve()
     if is_shared and (record.home / "gradebook.db").is_file():
-        from dsviz.classroom._nbgrader_gradebook import Places  # nbgrader is slow to import
-        from dsviz.classroom._nbgrader_record import sync_gradebook
+        from dsviz.classroom.nbgrader.connection import sync_gradebook
+        from dsviz.classroom.nbgrader.gradebook import Places  # nbgrader is slow to import
 
         sync_gradebook(record, Places.in_course(record.home.resolve()))
 

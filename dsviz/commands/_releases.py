@@ -73,7 +73,7 @@ def _git(*words: str) -> bytes:
 
 def record(commit: str) -> None:
     """Add the lessons, labs and figures of a commit to the list, and its solutions to theirs."""
-    from dsviz.classroom._edits import RELEASED, digest
+    from dsviz.classroom.course.edits import RELEASED, digest
 
     files, solutions = [file for file in released() if file.commit != commit], set()
     for name in _git("ls-tree", "-r", "--name-only", commit).decode().split():

@@ -485,7 +485,7 @@ def _judge(args: argparse.Namespace) -> int:
 
 
 def _grade(args: argparse.Namespace) -> int:
-    from dsviz.classroom.students import is_class
+    from dsviz.classroom.submissions.folders import is_class
 
     if (args.column or args.max_points or args.overwrite) and args.roster is None:
         raise DsvizError("--column, --max-points and --overwrite need a roster: add --roster FILE")
@@ -510,8 +510,8 @@ def _grade(args: argparse.Namespace) -> int:
         raise DsvizError("--roster needs a folder or zip with the submissions of a class")
     if args.regrade or args.section:
         raise DsvizError("--regrade and --section are for a class, not for one notebook")
-    from dsviz.classroom._finding import find_course
-    from dsviz.classroom._folder import course_in
+    from dsviz.classroom.course.finding import find_course
+    from dsviz.classroom.course.folder import course_in
 
     home = find_course()
     with course_in(home, or_package=True) as course:
@@ -530,7 +530,7 @@ def _grade_one(args: argparse.Namespace, home: Path) -> int:
             args.paths[0], args.gradescope, args.lab, args.secret, args.student,
             sandboxed=args.secret is not None and not args.no_sandbox,
         )  # fmt: skip
-    from dsviz.classroom.course import SECRET
+    from dsviz.classroom.course.creating import SECRET
     from dsviz.commands.grade import grade_file
 
     # In a course folder, one notebook gets the grade that it would get with its class.

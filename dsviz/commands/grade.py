@@ -11,14 +11,14 @@ from contextlib import suppress
 from pathlib import Path
 
 from dsviz._files import check_output, write_output
-from dsviz.classroom._copies import REVIEW_NOTE
-from dsviz.classroom.course import secret_in
-from dsviz.classroom.feedback import page
-from dsviz.classroom.gradescope import results_json
-from dsviz.classroom.layout import Entry, entry_of, file_of, without_our_own
-from dsviz.classroom.platforms import submitter_named
-from dsviz.classroom.students import is_class, notebooks_in, submission_at
-from dsviz.classroom.work import graded, marked, not_graded, task_of, unreadable
+from dsviz.classroom.course.creating import secret_in
+from dsviz.classroom.platforms.gradescope import results_json
+from dsviz.classroom.platforms.submitters import submitter_named
+from dsviz.classroom.submissions.copies import REVIEW_NOTE
+from dsviz.classroom.submissions.folders import is_class, notebooks_in, submission_at
+from dsviz.classroom.submissions.layout import Entry, entry_of, file_of, without_our_own
+from dsviz.classroom.workers.feedback import page
+from dsviz.classroom.workers.work import graded, marked, not_graded, task_of, unreadable
 from dsviz.commands._working_copy import located
 from dsviz.errors import DsvizError
 from dsviz.grading._lab_data.custom import NEEDS_ITS_COURSE

@@ -20,7 +20,7 @@ from dsviz.grading.lab import Lab, all_labs
 from dsviz.student_package.declarations import sealed_sources
 from dsviz.student_package.edition import Edition
 
-LEFT_OUT = ("notebooks", "classroom/templates/example_lab.txt")  # they have solutions
+LEFT_OUT = ("notebooks", "classroom/course/templates/example_lab.txt")  # they have solutions
 # Anything else could be a backup, a patch or an archive with answers in it.
 KNOWN_SUFFIXES = (".py", ".js", ".css", ".html", ".j2", ".json", ".jsonl", ".toml", ".txt")
 _ANSWER_SUFFIXES = (".py", ".toml", ".md", ".svg")

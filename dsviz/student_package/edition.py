@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from dsviz.classroom._folder import Course, course_in
-from dsviz.classroom._term import FILE, VERSION
+from dsviz.classroom.course.folder import Course, course_in
+from dsviz.classroom.record.term import FILE, VERSION
 from dsviz.content._installation import notebooks_of
 from dsviz.grading.submission import source_of
 

@@ -9,8 +9,8 @@ from pathlib import Path
 # Before dsviz imports them: no notebook is here that could show the real ones.
 sys.path.insert(0, str(Path(__file__).with_name("stand_ins")))
 
-from dsviz.classroom._finding import find_course
-from dsviz.classroom._term import FILE
+from dsviz.classroom.course.finding import find_course
+from dsviz.classroom.record.term import FILE
 from dsviz.errors import DsvizError
 from dsviz.student_package.edition import edition_in
 from dsviz.web.build import _ClassSite, build

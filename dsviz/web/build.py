@@ -14,7 +14,7 @@ from tempfile import TemporaryDirectory
 from typing import Any, NamedTuple
 
 from dsviz import shipped
-from dsviz.classroom._pictures import with_attachments_inlined
+from dsviz.classroom.course.pictures import with_attachments_inlined
 from dsviz.content import concepts
 from dsviz.content._paths import catalog
 from dsviz.content._rounds import rounds

@@ -7,8 +7,8 @@ import pytest
 from classroom.terms import Remembering
 from classroom.test_students import put
 
-from dsviz.classroom._folder import TRIED
-from dsviz.classroom.course import SECRET
+from dsviz.classroom.course.creating import SECRET
+from dsviz.classroom.course.folder import TRIED
 from dsviz.commands import _grade_class
 from dsviz.commands.cli import main
 

@@ -4,14 +4,14 @@ import csv
 import io
 from typing import NamedTuple
 
-from dsviz.classroom._record.attention import reviews
-from dsviz.classroom._record.collecting import Collector, Download, assignments_of, labs_of
-from dsviz.classroom._record.facts import Result
-from dsviz.classroom._record.import_notes import ImportNotes
-from dsviz.classroom._record.policy import definition_of
-from dsviz.classroom._record.record import Record
-from dsviz.classroom.gradebook import Choices, Gradebook
-from dsviz.classroom.layout import Entry
+from dsviz.classroom.output.folder import Record
+from dsviz.classroom.platforms.gradebook import Choices, Gradebook
+from dsviz.classroom.record.facts import Result
+from dsviz.classroom.record.policy import definition_of
+from dsviz.classroom.reports.attention import reviews
+from dsviz.classroom.reports.import_notes import ImportNotes
+from dsviz.classroom.submissions.collecting import Collector, Download, assignments_of, labs_of
+from dsviz.classroom.submissions.layout import Entry
 from dsviz.grading.lab import lab_named
 
 

@@ -7,10 +7,10 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from zoneinfo import ZoneInfo
 
-from dsviz.classroom._record.facts import Attempt, Decision, Facts, Identity, Result, Source
-from dsviz.classroom._record.policy import Definition, Policy
-from dsviz.classroom._record.standings import standings_of
-from dsviz.classroom._term import Term
+from dsviz.classroom.record.facts import Attempt, Decision, Facts, Identity, Result, Source
+from dsviz.classroom.record.policy import Definition, Policy
+from dsviz.classroom.record.standings import standings_of
+from dsviz.classroom.record.term import Term
 
 LAB = "03-failover"
 ZONE = "America/New_York"

@@ -19,7 +19,7 @@ from classroom.test_platforms import NB, SLUG, table
 from classroom.test_students import put
 from labtools import ROOT
 
-from dsviz.classroom.course import make_course
+from dsviz.classroom.course.creating import make_course
 
 DUE = datetime(2026, 10, 23, 20, 0)  # Berlin's clocks change two days later
 OTHER = "10-cqrs"

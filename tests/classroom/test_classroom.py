@@ -19,12 +19,12 @@ from classroom.test_students import put
 from labtools import ROOT, answers, notebook, written
 
 from dsviz._cells.syntax import tree
-from dsviz.classroom.course import make_course
-from dsviz.classroom.feedback import page
-from dsviz.classroom.handed_in import rebuilt
-from dsviz.classroom.layout import entry_of
-from dsviz.classroom.platforms import submitter_named
-from dsviz.classroom.students import submissions
+from dsviz.classroom.course.creating import make_course
+from dsviz.classroom.nbgrader.handed_in import rebuilt
+from dsviz.classroom.platforms.submitters import submitter_named
+from dsviz.classroom.submissions.folders import submissions
+from dsviz.classroom.submissions.layout import entry_of
+from dsviz.classroom.workers.feedback import page
 from dsviz.commands._grade_class import Options, grade_class
 from dsviz.errors import DsvizError
 from dsviz.grading.grade import mark
@@ -126,7 +126,7 @@ def test_a_second_run_grades_only_what_changed(graded_class, copied):
 
 def test_another_version_grades_again_only_on_request(copied, monkeypatch):
     assert regraded(*copied, regrade=True) == 0
-    monkeypatch.setattr("dsviz.classroom._record.grading.fingerprint", lambda: "another")
+    monkeypatch.setattr("dsviz.classroom.workers.grading.fingerprint", lambda: "another")
     assert [regraded(*copied, regrade=one) for one in (False, True, True)] == [0, 3, 0]
 
 

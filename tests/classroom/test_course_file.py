@@ -10,9 +10,9 @@ from classroom.test_teaching_guide import syllabus
 from labtools import ROOT
 from own_course import OWN, new_course, write_example
 
-from dsviz.classroom._folder import Course
-from dsviz.classroom._term import Term
-from dsviz.classroom.course import make_course
+from dsviz.classroom.course.creating import make_course
+from dsviz.classroom.course.folder import Course
+from dsviz.classroom.record.term import Term
 from dsviz.content._paths import catalog
 from dsviz.errors import DsvizError
 from dsviz.student_package.edition import edition_in

@@ -13,8 +13,8 @@ from labtools import ROOT, released_lab
 from nbformat.v4 import new_code_cell, new_markdown_cell, new_notebook
 from own_course import answered, edit, new_course, rewrite, scale, source
 
-from dsviz.classroom import _edits
-from dsviz.classroom._folder import Course, CourseError
+from dsviz.classroom.course import edits as _edits
+from dsviz.classroom.course.folder import Course, CourseError
 from dsviz.commands.cli import main
 from dsviz.grading._declared.labs import is_answer
 from dsviz.grading.lab import all_labs

@@ -9,9 +9,9 @@ from classroom.importing import fill, import_file
 from classroom.test_platforms import OTHER, table
 from classroom.test_students import put
 
-from dsviz.classroom.columns import _fit
-from dsviz.classroom.platforms import owners
-from dsviz.classroom.roster import Roster
+from dsviz.classroom.platforms.columns import _fit
+from dsviz.classroom.platforms.roster import Roster
+from dsviz.classroom.platforms.submitters import owners
 from dsviz.commands.cli import main
 from dsviz.errors import DsvizError
 

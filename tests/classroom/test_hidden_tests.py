@@ -13,10 +13,10 @@ from nbgrader.api import Gradebook
 from own_course import NO_SYNC, OWN, STORE, edit, new_course, rewrite, with_store
 
 from dsviz import Node
-from dsviz.classroom._folder import Course, CourseError
-from dsviz.classroom._nbgrader_cells import follow_answer_cells
-from dsviz.classroom.gradescope import results_json
-from dsviz.classroom.work import graded, task_of
+from dsviz.classroom.course.folder import Course, CourseError
+from dsviz.classroom.nbgrader.cells import follow_answer_cells
+from dsviz.classroom.platforms.gradescope import results_json
+from dsviz.classroom.workers.work import graded, task_of
 from dsviz.commands.cli import main
 from dsviz.grading._declared.labs import custom_of, customized, is_answer
 from dsviz.grading._declared.search import searches
@@ -124,7 +124,7 @@ def test_a_trial_is_repeated_unless_the_same_one_has_passed(course, monkeypatch)
     def fail(*_):
         raise CourseError("the solution does not pass")
 
-    monkeypatch.setattr("dsviz.classroom._folder._require_failures", lambda *_: None)
+    monkeypatch.setattr("dsviz.classroom.course.folder._require_failures", lambda *_: None)
     monkeypatch.setattr(Course, "try_out", fail)
     with pytest.raises(CourseError):
         is_tried()
@@ -135,7 +135,9 @@ def test_a_trial_is_repeated_unless_the_same_one_has_passed(course, monkeypatch)
         lambda: rewrite(course, OWN, '("x", 15)', '("x", 16)'),
         lambda: rewrite(course, OWN, "at=100", "at=101"),  # in the hidden scenario
         lambda: put(course, {"course.secret": "s" * 20}),
-        lambda: monkeypatch.setattr("dsviz.classroom._folder.fingerprint", lambda: "upgraded"),
+        lambda: monkeypatch.setattr(
+            "dsviz.classroom.course.folder.fingerprint", lambda: "upgraded"
+        ),
     ):
         change()
         assert (is_tried(), is_tried()) == (True, False)
@@ -173,7 +175,7 @@ def test_gradescope_says_that_it_lacks_them(course, has_some, monkeypatch):
         edit(course, OWN, lambda notebook, _: notebook.cells.pop())
     notebook = json.loads(with_store(course, NO_SYNC))
     lab = customized(OWN, custom_of(notebook))
-    monkeypatch.setattr("dsviz.classroom.gradescope.lab_named", lambda _: lab)
+    monkeypatch.setattr("dsviz.classroom.platforms.gradescope.lab_named", lambda _: lab)
     row = graded(task_of(submitted(notebook, lab), None, False, False))
     assert ("hidden tests" in json.loads(results_json(row))["output"]) == has_some
 

@@ -18,8 +18,8 @@ from classroom.test_platforms import METADATA, NB, OTHER, SLUG, TWO, ZERO, table
 from classroom.test_students import put, zipped
 from own_course import NO_SYNC, OWN, STORE, new_course, rewrite, scale, with_store
 
-from dsviz.classroom.feedback import framed
-from dsviz.classroom.progress import with_progress
+from dsviz.classroom.workers.feedback import framed
+from dsviz.classroom.workers.progress import with_progress
 from dsviz.commands import _grade_class
 
 pytestmark = pytest.mark.guard

@@ -16,10 +16,10 @@ from nbconvert.filters.markdown_mistune import markdown2html_mistune
 from nbformat.v4 import new_code_cell, new_markdown_cell
 from own_course import NO_SYNC, OWN, edit, new_course, rewrite, source, with_store
 
-from dsviz.classroom._folder import Course, CourseError
-from dsviz.classroom._pictures import with_attachments_inlined
-from dsviz.classroom._regions import regions_in
-from dsviz.classroom.course import secret_in
+from dsviz.classroom.course.creating import secret_in
+from dsviz.classroom.course.folder import Course, CourseError
+from dsviz.classroom.course.pictures import with_attachments_inlined
+from dsviz.classroom.course.regions import regions_in
 from dsviz.commands.cli import main
 from dsviz.errors import DsvizError
 from dsviz.grading.sandbox import _visible, nursery

@@ -7,10 +7,11 @@ import pytest
 from classroom.importing import fill, import_file, recorded
 from classroom.test_gradebooks import saved, table
 
-from dsviz.classroom._moodle_files import participants_in
-from dsviz.classroom.gradebook import Choices
-from dsviz.classroom.platforms import MOODLE, Person, Submitter
-from dsviz.classroom.roster import Roster
+from dsviz.classroom.platforms.gradebook import Choices
+from dsviz.classroom.platforms.moodle_files import participants_in
+from dsviz.classroom.platforms.roster import Roster
+from dsviz.classroom.platforms.submitters import Person, Submitter
+from dsviz.classroom.record.names import MOODLE
 from dsviz.errors import DsvizError
 
 FIRST, SECOND = "04-quorum", "10-cqrs"

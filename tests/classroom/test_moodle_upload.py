@@ -15,7 +15,7 @@ from classroom.test_gradebooks import (
 )
 from labtools import ROOT
 
-from dsviz.classroom.roster import squashed
+from dsviz.classroom.record.names import squashed
 
 OPTION = "Allow updating records"
 RUSSIAN = "Идентификатор,Полное имя,Адрес,Статус,Оценка,Максимальная оценка,Можно изменить"
@@ -87,7 +87,9 @@ def test_unknown_words_are_not_guessed(words, complete, fill):
 
 
 def test_no_word_means_both_yes_and_no():
-    words = tomllib.loads((ROOT / "dsviz/classroom/yes_and_no.toml").read_text(encoding="utf-8"))
+    words = tomllib.loads(
+        (ROOT / "dsviz/classroom/platforms/yes_and_no.toml").read_text(encoding="utf-8")
+    )
     yes, no = ({*map(squashed, words[key])} for key in ("yes", "no"))
     assert not yes & no
     assert "" not in yes | no

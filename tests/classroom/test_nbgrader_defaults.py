@@ -14,9 +14,9 @@ from classroom.test_students import put, zipped
 from labtools import ROOT, notebook
 from nbgrader.api import Gradebook
 
-from dsviz.classroom._copies import REVIEW_NOTE
-from dsviz.classroom.course import make_course
-from dsviz.classroom.nbgrader import JudgeExecute, _graded_cells
+from dsviz.classroom.course.creating import make_course
+from dsviz.classroom.nbgrader.autograding import JudgeExecute, _graded_cells
+from dsviz.classroom.submissions.copies import REVIEW_NOTE
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import all_labs
 from dsviz.grading.submission import read_submission
@@ -24,7 +24,7 @@ from dsviz.grading.submission import read_submission
 # Stands in for a machine that is too slow to finish a search while the file "slow" exists.
 SLOW_MACHINE = """
 import os
-import dsviz.classroom.work
+import dsviz.classroom.workers.work
 from dsviz.grading.lab import Mark, Result
 
 def grade(submission, cores):
@@ -32,7 +32,7 @@ def grade(submission, cores):
     mark = Mark("hidden", 3, 10, "passed.", holds=True, _incomplete=is_cut)
     return Result(submission.lab.slug, (mark,), ("too slow",) * is_cut)
 
-dsviz.classroom.work.grade = grade
+dsviz.classroom.workers.work.grade = grade
 """
 BUSY = json.dumps(notebook(SLUG, {"numbers": "pass  # busy"}))
 

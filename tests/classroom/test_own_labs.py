@@ -11,9 +11,9 @@ from labtools import RELEASED, ROOT
 from own_course import NO_SYNC, OWN, STORE, edit, new_course, rewrite, source, with_store
 
 from dsviz import Client, Network, Node, Op, Scenario, Verdict
-from dsviz.classroom._folder import Course, CourseError, course_in
-from dsviz.classroom.columns import column_of
-from dsviz.classroom.roster import Roster
+from dsviz.classroom.course.folder import Course, CourseError, course_in
+from dsviz.classroom.platforms.columns import column_of
+from dsviz.classroom.platforms.roster import Roster
 from dsviz.commands.cli import main
 from dsviz.grading._declared import measuring
 from dsviz.grading._declared.labs import program_of

@@ -8,7 +8,7 @@ import pytest
 from classroom.test_students import put, zipped
 from labtools import ROOT, notebook
 
-from dsviz.classroom.layout import collect
+from dsviz.classroom.submissions.layout import collect
 from dsviz.errors import DsvizError
 from dsviz.grading._notebook.python_version import NewerPythonError, Written, refuse_if_too_new
 from dsviz.grading.grade import grade

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from dsviz.classroom.course import make_course
+from dsviz.classroom.course.creating import make_course
 from dsviz.grading.lab import all_labs
 
 pytestmark = pytest.mark.guard

@@ -6,8 +6,8 @@ from itertools import count
 
 from marked import solution
 
-from dsviz.classroom.progress import _seconds_for, with_progress
-from dsviz.classroom.work import Task
+from dsviz.classroom.workers.progress import _seconds_for, with_progress
+from dsviz.classroom.workers.work import Task
 from dsviz.grading.lab import lab_named
 
 SLUG = "00-your-first-node"

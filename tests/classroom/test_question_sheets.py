@@ -11,9 +11,9 @@ from labtools import notebook
 from marked import solution
 from markupsafe import escape
 
-from dsviz.classroom._question_sheets import _new_rules_first, write_sheets
-from dsviz.classroom._record.grading import Grader
-from dsviz.classroom._record.record import Record
+from dsviz.classroom.output.folder import Record
+from dsviz.classroom.reports.question_sheets import _new_rules_first, write_sheets
+from dsviz.classroom.workers.grading import Grader
 from dsviz.commands.cli import main
 from dsviz.grading.lab import lab_named
 

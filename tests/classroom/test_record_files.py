@@ -18,8 +18,8 @@ from nbgrader.api import Gradebook
 from own_course import scale
 from stored_samples import RELEASED
 
-from dsviz.classroom._record.notebooks import trimmed
-from dsviz.classroom.course import make_course
+from dsviz.classroom.course.creating import make_course
+from dsviz.classroom.submissions.notebooks import trimmed
 from dsviz.grading.lab import lab_named
 from dsviz.grading.submission import submitted
 

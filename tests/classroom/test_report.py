@@ -9,9 +9,9 @@ from classroom.test_students import put
 from labtools import answers, notebook
 from marked import solution
 
-from dsviz.classroom.feedback import page as feedback_page
-from dsviz.classroom.report import rule_texts
-from dsviz.classroom.similarity import fingerprints, similar
+from dsviz.classroom.reports.report import rule_texts
+from dsviz.classroom.reports.similarity import fingerprints, similar
+from dsviz.classroom.workers.feedback import page as feedback_page
 from dsviz.draw.export import PLAYER_STYLES
 from dsviz.grading.lab import Result, all_labs, lab_named
 

@@ -11,7 +11,7 @@ from classroom.test_platforms import NB, SLUG, TWO, ZERO
 from classroom.test_students import put
 from nbgrader.api import Gradebook
 
-from dsviz.classroom.course import make_course
+from dsviz.classroom.course.creating import make_course
 
 
 def test_a_resubmission_is_graded_again_and_feedback_reaches_everyone_else(tmp_path):

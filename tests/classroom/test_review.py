@@ -8,7 +8,7 @@ from classroom.test_platforms import NB, SLUG, ZERO, overview, table
 from classroom.test_students import put
 from labtools import notebook
 
-from dsviz.classroom import work
+from dsviz.classroom.workers import work
 from dsviz.commands.cli import main
 from dsviz.grading.lab import Mark, Result
 

@@ -5,9 +5,10 @@ import csv
 import pytest
 from classroom.importing import fill, import_file
 
-from dsviz.classroom import platforms, spreadsheet
-from dsviz.classroom.platforms import Person, Submitter
-from dsviz.classroom.roster import Roster
+from dsviz.classroom.platforms import spreadsheet
+from dsviz.classroom.platforms import submitters as platforms
+from dsviz.classroom.platforms.roster import Roster
+from dsviz.classroom.platforms.submitters import Person, Submitter
 from dsviz.errors import DsvizError
 
 LAB = "03-failover"

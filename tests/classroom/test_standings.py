@@ -5,9 +5,9 @@ from random import Random
 import pytest
 from classroom.made_up import LAB, MadeUp, policy, seconds
 
-from dsviz.classroom._record.facts import Action, Facts
-from dsviz.classroom._record.standings import State, standings_of
-from dsviz.classroom._record.stated_times import read_time
+from dsviz.classroom.platforms.stated_times import read_time
+from dsviz.classroom.record.facts import Action, Facts
+from dsviz.classroom.record.standings import State, standings_of
 
 pytestmark = pytest.mark.guard
 

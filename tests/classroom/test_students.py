@@ -12,11 +12,12 @@ from zipfile import ZIP_DEFLATED, ZIP_LZMA, ZipFile
 import pytest
 from labtools import notebook
 
-from dsviz.classroom import packed, students
-from dsviz.classroom.course import secret_in
-from dsviz.classroom.handed_in import by_names_of_labs
-from dsviz.classroom.layout import entry_of
-from dsviz.classroom.students import notebooks_in, submission_at, submissions
+from dsviz.classroom.course.creating import secret_in
+from dsviz.classroom.nbgrader.handed_in import by_names_of_labs
+from dsviz.classroom.platforms import packed
+from dsviz.classroom.submissions import folders as students
+from dsviz.classroom.submissions.folders import notebooks_in, submission_at, submissions
+from dsviz.classroom.submissions.layout import entry_of
 from dsviz.commands._grade_class import Options, grade_class
 from dsviz.errors import DsvizError
 

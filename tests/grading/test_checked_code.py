@@ -11,7 +11,7 @@ from labtools import answers as sample_answers
 from labtools import notebook
 
 from dsviz.authoring.execute import tidy
-from dsviz.classroom.feedback import page
+from dsviz.classroom.workers.feedback import page
 from dsviz.commands.grade import as_text
 from dsviz.grading.grade import grade
 from dsviz.grading.source import FAILED, compiled, executed

@@ -9,7 +9,7 @@ from marked import solution
 from dsviz import Client, Network, Node, Op, Scenario
 from dsviz.check.explorer.crash_points import crash_points
 from dsviz.check.explorer.recipes import SEEDS
-from dsviz.classroom.work import task_of
+from dsviz.classroom.workers.work import task_of
 from dsviz.commands.cli import main
 from dsviz.grading._search import FaultModel, Links, Nodes, Search, between, long_runs, odd_values
 from dsviz.grading._search.explorer import Explorer

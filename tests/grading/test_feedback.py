@@ -8,7 +8,7 @@ import pytest
 from labtools import ROOT, independent_bugs
 from marked import blamed, result, solution
 
-from dsviz.classroom.feedback import page
+from dsviz.classroom.workers.feedback import page
 from dsviz.commands.grade import as_text
 from dsviz.grading._checking.scoring import scored
 from dsviz.grading._diagnosis.blame import Blame, in_this_process

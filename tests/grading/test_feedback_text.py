@@ -8,7 +8,7 @@ from labtools import answers, independent_bugs
 from marked import result
 
 from dsviz.check.verdict import Verdict
-from dsviz.classroom.feedback import page
+from dsviz.classroom.workers.feedback import page
 from dsviz.concepts.consumer_groups.lab import _situations as cases
 from dsviz.grading._checking.scoring import scored
 from dsviz.grading._feedback.report import Report

@@ -7,7 +7,7 @@ import pytest
 
 from dsviz.check.random_search.chaos import Schedule
 from dsviz.check.verdict import Verdict
-from dsviz.classroom.feedback import page
+from dsviz.classroom.workers.feedback import page
 from dsviz.commands.grade import as_text
 from dsviz.grading import practice
 from dsviz.grading.grade import grade

@@ -12,9 +12,9 @@ import pytest
 from bs4 import BeautifulSoup
 from moodle_xml_parser.parser import parse_file
 
-from dsviz.classroom import _pools
-from dsviz.classroom._exam import Exam, Student, lessons_named
-from dsviz.classroom.course import secret_in
+from dsviz.classroom.course.creating import secret_in
+from dsviz.classroom.exams import pools as _pools
+from dsviz.classroom.exams.exam import Exam, Student, lessons_named
 from dsviz.commands.cli import main
 from dsviz.practice._html import inline
 from dsviz.practice._kinds import kinds, lessons

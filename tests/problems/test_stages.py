@@ -7,7 +7,7 @@ from problems_support import PROBLEMS, classes_in, wrong
 
 from dsviz import DsvizError, open_lab
 from dsviz.authoring._problems import of_problem
-from dsviz.classroom.columns import _fit
+from dsviz.classroom.platforms.columns import _fit
 from dsviz.grading._lab_data.designs import classes_of
 from dsviz.grading.kit import estimate
 

@@ -5,7 +5,7 @@ import time
 
 import pytest
 
-from dsviz.classroom.many import executor_of, local
+from dsviz.classroom.workers.many import executor_of, local
 from dsviz.grading.sandbox.cpu import as_worker, one_cpu
 
 pytestmark = pytest.mark.skipif(

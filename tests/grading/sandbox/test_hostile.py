@@ -20,7 +20,7 @@ import small_lab
 from class_grading import AtOnce, grade_folder
 from labtools import ROOT, notebook, written
 
-from dsviz.classroom.work import Task, graded
+from dsviz.classroom.workers.work import Task, graded
 from dsviz.grading.grade import grade, mark
 from dsviz.grading.lab import all_labs
 from dsviz.grading.run import bounded

@@ -1,0 +1,1 @@
+"""Generated exams, with their keys and pools of questions."""

@@ -1,0 +1,1 @@
+"""The folder ``graded/``: opens it, merges copies, and puts a finished term away."""

@@ -1,0 +1,1 @@
+"""What learning platforms export and import: downloads, rosters and gradebooks."""

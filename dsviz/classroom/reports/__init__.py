@@ -1,0 +1,1 @@
+"""All that is derived from the standings: tables, pages, files to import and messages."""

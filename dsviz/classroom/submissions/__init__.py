@@ -1,0 +1,1 @@
+"""Finds the notebooks in a download, and turns them into attempts."""

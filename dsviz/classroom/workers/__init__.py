@@ -1,0 +1,1 @@
+"""Grades stored notebooks in other processes, each with its page of feedback."""
