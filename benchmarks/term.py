@@ -129,9 +129,9 @@ def _fill(course: Path, size: int, samples: dict[str, list[Any]]) -> None:
             with record.opened():
                 collector.store()
                 record.store.add_all(new)
+                record.read_roster(book)
                 record.export()
         with record.opened():
-            record.decide()
             record.write()
     _roster(course, size, list(samples), grades)
 

@@ -1,5 +1,6 @@
 """No encoding, damage or permission problem loses a learner's answers."""
 
+import errno
 import json
 import os
 import subprocess
@@ -183,3 +184,12 @@ def test_two_kernels_that_save_at_once_lose_nothing(file):
     kernels = [subprocess.Popen([sys.executable, "-c", program.format(name)]) for name in "ab"]
     assert [kernel.wait(60) for kernel in kernels] == [0, 0]
     assert len(json.loads(file.read_text())) == 200
+
+
+def test_answers_are_saved_on_a_file_system_without_locks(file, monkeypatch):
+    def refuse(*_):
+        raise OSError(errno.ENOLCK, "No locks available")
+
+    monkeypatch.setattr("fcntl.flock", refuse)
+    keep("mine/E2", 3)
+    assert json.loads(file.read_bytes())["mine/E2"] == 3

@@ -151,6 +151,8 @@ def allowed(part: str, module: str, name: str) -> bool:
     target = part_of(name)
     if target == "commands":
         return part in ("commands", "__main__", "doctor")
+    if target == "classroom" and module.startswith("dsviz.classroom.record"):
+        return name.startswith("dsviz.classroom.record")  # the rules know no file of a platform
     if target == "dives" and module.startswith("dsviz.concepts."):
         return False
     places = (module, module.rpartition(".")[0])
@@ -285,6 +287,7 @@ def test_no_exception_has_gone_stale():
         ("dsviz.sim.node", "from dsviz.content import content"),
         ("dsviz.grading.lab", "from dsviz.concepts._targets import targets"),
         ("dsviz.slides.build", "from dsviz.commands.course import put"),
+        ("dsviz.classroom.record.people", "from dsviz.classroom.platforms.roster import Roster"),
         ("dsviz.brandnew", "from dsviz.trace import Trace"),
     ],
 )

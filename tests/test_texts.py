@@ -140,7 +140,11 @@ def test_json_stays_json_on_such_a_console(tmp_path, whole_class):
     notebook = tmp_path / "class" / "José😀" / LAB.name
     notebook.parent.mkdir(parents=True)
     notebook.write_bytes(LAB.read_bytes())
-    graded = [tmp_path / "class", "--out", tmp_path / "out"] if whole_class else [notebook]
+    graded = (
+        [tmp_path / "class", "--out", tmp_path / "out"]
+        if whole_class
+        else [notebook, "--no-sandbox"]
+    )
     done = in_c_locale("grade", *graded, "--json", cwd=tmp_path)
     assert "José😀" in str(json.loads(done.stdout))
 

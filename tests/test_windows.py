@@ -74,7 +74,9 @@ def test_sqlite_runs_without_a_workspace(monkeypatch):
 
 def test_a_learner_gets_a_practice_grade(no_sandbox, tmp_path, capfd):
     path = saved(tmp_path, '\n\nprint("naïve → noise")')
-    assert main(["grade", str(path), "--html", str(tmp_path / "feedback.html")]) == 0
+    assert (
+        main(["grade", str(path), "--no-sandbox", "--html", str(tmp_path / "feedback.html")]) == 0
+    )
     said = capfd.readouterr().out
     assert said.startswith(f"{LAB}: 10 of 10 points")
     assert "for practice only" in said

@@ -9,15 +9,16 @@ from pathlib import Path
 from typing import Any
 
 from dsviz._prose import counted
-from dsviz.classroom.output.folder import Record, Written
+from dsviz.classroom.output.folder import Record
 from dsviz.classroom.platforms.gradebook import Gradebook
 from dsviz.classroom.record.names import ANONYMOUS, GRADESCOPE
-from dsviz.classroom.record.standings import Scored, Standing, State
+from dsviz.classroom.record.scoring import Scored, Standing, State
 from dsviz.classroom.reports import attention
 from dsviz.classroom.reports.deliveries import menu_for
 from dsviz.classroom.reports.import_notes import ImportNotes
 from dsviz.classroom.reports.tables import marks_json
 from dsviz.classroom.reports.views import Pages, name_of, row_of
+from dsviz.classroom.reports.written import Written
 from dsviz.classroom.submissions.collecting import Collector
 from dsviz.errors import _abridged
 from dsviz.grading.sandbox.isolation import lacking
@@ -37,6 +38,7 @@ class Summary:
         preview: Path | None = None,
     ) -> None:
         self._record, self._book, self.preview = record, gradebook, preview
+        self.is_roster_fresh = False
         self._collected = collector.attempts if collector else []
         self.notes: list[str] = collector.notes if collector else []
 
@@ -44,7 +46,8 @@ class Summary:
         """Print everything, and return 1 if something needs the instructor, or else 0."""
         record, standings, lines = self._record, self._record.standings(), self._lines()
         folder = self.preview or record.folder
-        imports = ImportNotes(written.comparisons, standings, None if self.preview else self._book)
+        imports = ImportNotes(written, None if self.preview else self._book)
+        problems = imports.problems(self._collected, record.facts)
         if as_json:
             rows = [(row, scored) for row, _, scored in lines]
             print(marks_json(rows, Pages(record.store, record.policy())).decode(), end="")
@@ -67,15 +70,15 @@ class Summary:
             said += [f"For {menu_for(name)}: {folder / name}" for name in written.zips]
             if written.restored:
                 said.append(
-                    "Also written, for earlier commands and not to be imported again: "
+                    "Also written, for earlier commands and not to be uploaded again: "
                     f"{', '.join(written.restored)}."
                 )
+            said += imports.agreement(bool(problems)) if self.is_roster_fresh else []
         urgent = [
-            *attention.about_the_record(record),
+            *record.trouble(),
             *attention.not_graded(standings, {one.work for _, one in self._collected}),
             *attention.reviews(standings, folder, bool(self.preview)),
-            *imports.voided(),
-            *imports.problems(self._collected, record.facts),
+            *problems,
         ]
         mistakes = (f"{mistake}." for mistake in standings.deadlines.mistakes)
         if todo := [*urgent, *self._namesakes(lines), *self._wrong_files(), *mistakes]:
@@ -174,9 +177,13 @@ def _prefix(row: dict[str, Any], standing: Standing) -> str:
     """Say why the points in a line are not the student's grade."""
     if row.get("needs_review"):
         return "[needs a review] "
+    if standing.dispute and standing.points is None:
+        return "[the platform's grade needs a review] "
     if row["points"] is None or standing.points in (None, row["points"]):
         return ""
-    if standing.state == State.BY_HAND:
+    if standing.state == State.ON_PLATFORM:
+        return f"[set to {standing.points} on the platform] "
+    if standing.is_by_hand:
         return f"[set to {standing.points} by hand] "
     return f"[another attempt's {standing.points} counts] "
 
@@ -184,5 +191,4 @@ def _prefix(row: dict[str, Any], standing: Standing) -> str:
 def _changes(written: Written) -> Iterator[str]:
     if written.changes:
         yield "Grades that have changed:"
-    for standing, before in written.changes:
-        yield f"  {standing.student.label}, {standing.lab}: {before} -> {standing.points}"
+    yield from (f"  {line}" for line in written.changes)

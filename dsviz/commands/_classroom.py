@@ -9,11 +9,25 @@ from dsviz._files import write_atomically
 from dsviz.errors import DsvizError
 
 _SYLLABI = ("12-weeks", "4-weeks", "one-day")
+_OUT = "the record of the term (default: graded)"
+_NOTE = "your reason, which students do not see"
 
 
 def add_classroom(commands: Any) -> None:
-    """Add ``decide``, ``classroom``, ``new-lab`` and ``student-package`` to the subparsers."""
+    """Add the instructors' commands, except ``grade`` and ``exam``, to the subparsers."""
     _add_decide(commands)
+    _add_settle(commands)
+    term = commands.add_parser(
+        "new-term",
+        help="put the term's record away, and begin an empty one",
+        description=(
+            "Move the record, the collected submissions and nbgrader's files into earlier-terms/. "
+            "The labs, course.toml and the secret stay."
+        ),
+    )
+    term.add_argument("--out", type=Path, metavar="DIR", help=_OUT)
+    term.set_defaults(run=_new_term)
+
     classroom = commands.add_parser(
         "classroom",
         help="set up an nbgrader course that uses the dsviz grader",
@@ -68,18 +82,59 @@ def _add_decide(commands: Any) -> None:
     add = decide.add_argument
     add("student", metavar="STUDENT", help="as in grades.csv, or an id, an address or a name")
     add("lab", nargs="?", metavar="LAB", help="such as 04-quorum")
-    add("--note", default="", metavar="TEXT", help="your reason, which students do not see")
-    add("--out", type=Path, metavar="DIR", help="the record of the term (default: graded)")
+    add("--note", default="", metavar="TEXT", help=_NOTE)
+    add("--out", type=Path, metavar="DIR", help=_OUT)
+    add("--with-others", action="store_true", help="go on although other students' grades change")
     add = decide.add_mutually_exclusive_group().add_argument
     add("--points", type=float, metavar="N", help="set the grade; no attempt or penalty changes it")
     add("--accept", nargs="?", const="", metavar="ID", help="let the attempt under review count")
     add("--keep", action="store_true", help="close a review: the earlier grade stands")
+    add("--keep-record", action="store_true", help="the record's grade replaces the platform's")
+    add("--keep-platform", action="store_true", help="the platform's grade replaces the record's")
+    add("--extend", metavar="DATE", help="grant an extension, such as 2027-02-03T17:00")
     add("--void", metavar="ID", help="never count this attempt or extension")
     add("--withdraw", action="store_true", help="take back the decisions about this lab")
     add("--same-as", metavar="OTHER", help="join two rows that are one student")
     add("--not-same-as", metavar="OTHER", help="separate an id or a folder that is somebody else's")
     add("--erase", action="store_true", help="delete the student's data, also from later merges")
     decide.set_defaults(run=_decide)
+
+
+def _add_settle(commands: Any) -> None:
+    settle = commands.add_parser(
+        "settle",
+        help="close a lab's reviews of one kind, such as the platform's automatic zeros",
+        description=(
+            "List the grades on which the platform and the record need a review. Each list has an "
+            "ID, with which one choice closes exactly those reviews."
+        ),
+    )
+    add = settle.add_argument
+    add("lab", nargs="?", metavar="LAB", help="such as 04-quorum")
+    add("kind", nargs="?", metavar="KIND", help="as the list names it, such as missing-zero")
+    add("--note", default="", metavar="TEXT", help=_NOTE)
+    add("--out", type=Path, metavar="DIR", help=_OUT)
+    add = settle.add_mutually_exclusive_group().add_argument
+    add("--keep-record", metavar="ID", help="the record's grades replace the platform's")
+    add("--keep-platform", metavar="ID", help="the platform's grades replace the record's")
+    add("--accept-loss", action="store_true", help="go on without missing or damaged facts")
+    settle.set_defaults(run=_settle)
+
+
+def _settle(args: argparse.Namespace) -> int:
+    from dsviz.commands._settle import settle
+
+    return settle(args)
+
+
+def _new_term(args: argparse.Namespace) -> int:
+    from dsviz.classroom.course.finding import find_course
+    from dsviz.classroom.output.renewing import new_term
+    from dsviz.commands._open_record import OUT
+
+    home = find_course(or_secret=True)
+    print(new_term(home, args.out or home / OUT))
+    return 0
 
 
 def _decide(args: argparse.Namespace) -> int:

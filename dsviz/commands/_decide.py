@@ -4,86 +4,113 @@ from __future__ import annotations
 
 import argparse
 import time
-from collections.abc import Iterator
-from dataclasses import replace
-from datetime import UTC, datetime, timedelta
+from collections.abc import Sequence
+from datetime import date, datetime
 from typing import Any
 
-from dsviz.classroom.course.finding import find_course
-from dsviz.classroom.course.folder import course_in
-from dsviz.classroom.output.folder import Record, is_record
-from dsviz.classroom.record.deadlines import extensions_in_force
-from dsviz.classroom.record.erasing import own_hashes
-from dsviz.classroom.record.facts import Action, Decision, Extension, id_of
+from dsviz.classroom.output.folder import Record
+from dsviz.classroom.record.decisions import (
+    COMMAND,
+    Accept,
+    AcceptLoss,
+    AdjustPoints,
+    Decision,
+    Erase,
+    Join,
+    KeepPlatform,
+    KeepRecord,
+    Separate,
+    SetPoints,
+    Void,
+    Withdraw,
+    in_force,
+    short,
+)
+from dsviz.classroom.record.erasing import erased_students, erasure, without
+from dsviz.classroom.record.facts import Extension, Fact, Facts, id_of
 from dsviz.classroom.record.names import _id, squashed
 from dsviz.classroom.record.people import handles_of
-from dsviz.classroom.record.rulings import described, in_force, short
-from dsviz.classroom.record.standings import Scored, Standing, rival_groups
+from dsviz.classroom.record.scoring import Scored
+from dsviz.classroom.record.settling import Settler
+from dsviz.classroom.record.standings import standings_of
 from dsviz.classroom.record.students import Student
-from dsviz.classroom.record.term import in_words
-from dsviz.commands._class_summary import Summary
-from dsviz.commands._grade_class import OUT, read_nbgrader
+from dsviz.classroom.record.term import END_OF_DAY
+from dsviz.classroom.reports.disputes import decide_command
+from dsviz.commands._open_record import deciding
+from dsviz.commands._student_details import Details, headline
 from dsviz.errors import DsvizError, listed
 from dsviz.grading.lab import lab_named
 
+_YEAR_S = 366 * 24 * 60 * 60
 _ERASED = (
     "Erased {student}. Later downloads and merges leave them out, until you run `python -m dsviz "
     "decide {id} --withdraw`. Delete their data yourself from your downloads, rosters, "
-    "course.toml, nbgrader's folders and gradebook, and any table in {folder} that is outdated or "
-    "from an earlier release."
+    "course.toml, nbgrader's folders and gradebook, earlier terms, and any table in {folder} that "
+    "you have edited or that is from an earlier release."
 )
 
 
 def decide(args: argparse.Namespace) -> int:
     """Record the decision that the options describe, and bring every file up to date."""
-    home = find_course(or_secret=True)
-    out = args.out or home / OUT
-    with course_in(home) as course:
-        if not (is_record(out) or (home / "gradebook.db").is_file()):
-            raise DsvizError(f"nothing has been graded into {out} yet")
-        record = Record(out, course, home)
-        with record.opened():
-            read_nbgrader(record)
-            record.purge()
-            record.decide()  # so that this decision knows of all earlier ones
-            summary = Summary(record)
-            if not (said := _record_decision(record, args)):
-                return 0
-            print(said)
-            summary.show(record.write())
-    return 0
+    return deciding(args.out, lambda record: _record_decision(record, args))
 
 
 def _record_decision(record: Record, args: argparse.Namespace) -> str:
     """Return what was decided. Without a decision, show the student, and return ""."""
     active = in_force(record.facts.decisions)
-    erasures = [
-        id for id in active if active[id].action == Action.ERASE and short(id) == args.student
-    ]
+    erasures = [id for id in active if isinstance(active[id], Erase) and short(id) == args.student]
     if erasures and args.withdraw:
-        record.add(Decision(Action.WITHDRAW, time.time(), replaces=tuple(erasures)))
+        record.add(Withdraw(time.time(), replaces=tuple(erasures)))
         return "The student is no longer left out. Grade their downloads again."
     if args.lab and not any(lab == args.lab for _, lab in record.standings().by_pair):
         lab_named(args.lab)
     if args.lab and (args.erase or args.same_as or args.not_same_as):
         raise DsvizError("--erase, --same-as and --not-same-as are for all labs: leave out LAB")
-    cases = [_Case(record, student, args) for student in _students(record, args.student, args.lab)]
-    if args.erase:
-        return cases[0].erase()
-    decisions = [decision for case in cases for decision in case.decisions()]
-    if not decisions:
-        print("\n".join(line for case in cases for line in case.description()))
+    students = _students(record, args.student, args.lab)
+    cases = [_Case(record, student, args) for student in students]
+    if not (new := [fact for case in cases for fact in case.facts()]):
+        print("\n".join(line for case in cases for line in case.details.description()))
         return ""
-    record.add(*decisions)
+    if not args.with_others:
+        other = _students(record, args.same_as, None) if args.same_as else []
+        _require_only([*students, *other], new, record)
+    hints = [hint for case in cases[: len(cases) == 1] for hint in case.hints]
+    record.add(*new)
+    if args.erase:
+        record.purge()
+        return _ERASED.format(
+            student=students[0].label, id=short(id_of(new[-1])), folder=record.folder
+        )
     standings, said = record.standings(), []
-    for who, lab in dict.fromkeys((one.who, one.lab) for one in decisions):
+    about = ((one.who, one.lab) for one in new if isinstance(one, Decision | Extension))
+    for who, lab in dict.fromkeys(about):
         student = standings.students.of(who)
         assert student is not None
         standing = standings.by_pair.get((student, lab)) if lab else None
         said.append(
-            f"Recorded. {_headline(standing)}." if standing else f"Recorded, for {student.label}."
+            f"Recorded. {headline(standing)}." if standing else f"Recorded, for {student.label}."
         )
-    return "\n".join(said)
+    return "\n".join([*said, *hints])
+
+
+def _require_only(meant: Sequence[Student], new: Sequence[Fact], record: Record) -> None:
+    """Raise DsvizError if new facts would change the grade of anybody else."""
+    facts = Facts() | record.facts
+    for fact in new:
+        facts.add(fact)
+    if erased := erased_students(facts):
+        facts = without(facts, erased)
+    after, changed = standings_of(facts, record.policy(), record.damaged_ids), []
+    for (student, lab), old in record.standings().by_pair.items():
+        same = after.students.of(student.identities[0])
+        now = after.by_pair.get((same, lab)) if same else None
+        if student not in meant and (points := now.points if now else None) != old.points:
+            values = ("no grade" if one is None else one for one in (old.points, points))
+            changed.append("{} in {}, from {} to {}".format(student.label, lab, *values))
+    if changed:
+        raise DsvizError(
+            f"this would also change the grade of {'; '.join(changed)}. To go on, add --with-others"
+        )
 
 
 def _students(record: Record, name: str, lab: str | None) -> list[Student]:
@@ -92,70 +119,56 @@ def _students(record: Record, name: str, lab: str | None) -> list[Student]:
     found = students.named(name)
     if len(found) > 1:
         raise DsvizError(f"{name!r} fits several students: {listed(one.label for one in found)}")
-    for attempt in students.attempts if not found else ():
+    for attempt in () if found else students.attempts:
         is_named = squashed(name) in (squashed(attempt.label), squashed(attempt.name))
         if attempt.is_group and attempt.lab == lab and is_named:
-            found = students.members(attempt)
+            found = list(dict.fromkeys([*found, *students.members(attempt)]))
     if not found:
         raise DsvizError(f"there is no student {name!r}; {record.folder / 'grades.csv'} lists them")
     return found
 
 
-def _headline(standing: Standing) -> str:
-    points = (
-        "no grade" if standing.points is None else f"{standing.points} of {standing.max} points"
-    )
-    lab = standing.lab or "an unknown lab"
-    return f"{standing.student.label} has {points} in {lab} ({standing.state})"
-
-
 class _Case:
-    """One student, and the lab that the command is about, if any."""
+    """One student, and the lab that the command is about. `hints` say what it leaves as it is."""
 
     def __init__(self, record: Record, student: Student, args: argparse.Namespace) -> None:
         self._record, self._student, self._args = record, student, args
-        self._standings = standings = record.standings()
-        self._own = [
-            standing
-            for (one, lab), standing in standings.by_pair.items()
-            if one is student and args.lab in (None, lab)
-        ]
-        self._active = in_force(record.facts.decisions)
-        self._extensions = {
-            id: one
-            for id, one in extensions_in_force(record.facts, standings.students).items()
-            if standings.students.of(one.who) is student and args.lab in (None, one.lab)
-        }
+        self._standings = record.standings()
+        self.details = Details(record.facts, self._standings, student, args.lab)
+        self.hints: list[str] = []
+        self._settler = Settler(record.facts, self._standings, time.time(), args.note)
 
-    def _decided(self, student: Student, lab: str) -> dict[str, Decision]:
-        of = self._standings.students.of
-        return {id: d for id, d in self._active.items() if of(d.who) is student and d.lab == lab}
+    def _new(self, kind: type[Decision], lab: str = "", **fields: Any) -> Decision:
+        fields = {"who": self._student.identities[0], "note": self._args.note} | fields
+        return kind(time.time(), lab=lab, **fields)
 
-    def _new(self, action: Action, lab: str = "", **fields: Any) -> Decision:
-        who = self._student.identities[0]
-        return Decision(action, time.time(), who, lab, note=self._args.note, **fields)
-
-    def decisions(self) -> list[Decision]:
-        """Return the decisions that the options ask for. Raises DsvizError."""
+    def facts(self) -> Sequence[Fact]:
+        """Return the facts that the options ask for. Raises DsvizError."""
         args = self._args
         if args.points is not None:
-            return [self._points(args.points)]
+            return [
+                self._points(args.points),
+                *self._settler.overrule((self._student, self._lab())),
+            ]
         if args.accept:
-            return self._by_id(Action.ACCEPT, args.accept)
+            return [self._by_id(Accept, args.accept)]
         if args.void:
-            return self._by_id(Action.VOID, args.void)
+            return [self._by_id(Void, args.void)]
         if args.accept is not None or args.keep:
             return self._close_review(args.keep)
+        if args.keep_record:
+            return self._settler.keep_record((self._student, self._lab()))
+        if args.keep_platform:
+            return self._settler.keep_platform((self._student, self._lab()))
+        if args.extend:
+            return [self._extension(args.extend)]
         if args.same_as:
             return [self._join(args.same_as)]
         if args.not_same_as:
             return [self._separate(args.not_same_as)]
-        if args.withdraw:
-            if not (decided := self._decided(self._student, args.lab or "")):
-                about = args.lab or "who they are; name a LAB to withdraw one about a grade"
-                raise DsvizError(f"{self._student.label} has no decision about {about}")
-            return [self._new(Action.WITHDRAW, args.lab or "", replaces=tuple(decided))]
-        return []
+        if args.erase:
+            return erasure(self._student, self._standings.scores, self._record.facts, time.time())
+        return self._withdrawal() if args.withdraw else []
 
     def _lab(self) -> str:
         if not self._args.lab:
@@ -163,70 +176,109 @@ class _Case:
         return str(self._args.lab)
 
     def _points(self, points: float) -> Decision:
-        lab = self._lab()
-        most = self._own[0].max if self._own and self._own[0].max else lab_named(lab).worth
+        lab, own = self._lab(), self.details.own
+        most = own[0].max if own and own[0].max else lab_named(lab).worth
         if not 0 <= points <= most:
             raise DsvizError(
                 f"--points must be from 0 to {most}, which is what {lab} is worth here; a file to "
                 "import scales them to your platform's maximum"
             )
-        decided = self._decided(self._student, lab).items()
-        replaced = tuple(id for id, one in decided if one.action in (Action.POINTS, Action.ADJUST))
-        return self._new(Action.POINTS, lab, points=points, out_of=most, replaces=replaced)
+        decided = self.details.decided(lab).items()
+        replaced = tuple(id for id, one in decided if isinstance(one, SetPoints | AdjustPoints))
+        return self._new(SetPoints, lab, points=points, out_of=most, replaces=replaced)
+
+    def _extension(self, text: str) -> Extension:
+        lab, due = self._lab(), self._record.policy().due(self._lab())
+        if due is None:
+            raise DsvizError(f"{lab} has no due date in course.toml, so it needs no extension")
+        try:
+            until = datetime.fromisoformat(text)
+        except ValueError:
+            raise DsvizError(
+                f"--extend {text} must be a date, such as 2027-02-03 or 2027-02-03T17:00"
+            ) from None
+        if ":" not in text:
+            until = datetime.combine(date.fromisoformat(text[:10]), END_OF_DAY)
+        if (
+            not 0
+            < self._standings.deadlines.zoned(until.isoformat()).timestamp() - due.timestamp()
+            < _YEAR_S
+        ):
+            raise DsvizError(
+                f"--extend {text} must be within a year after the due date, {due:%Y-%m-%d %H:%M}"
+            )
+        who, note = self._student.identities[0], self._args.note
+        return Extension(who, lab, COMMAND, until.isoformat(), time=time.time(), note=note)
+
+    def _withdrawal(self) -> Sequence[Fact]:
+        """A choice between the record and the platform is replaced only by another choice."""
+        lab = self._args.lab or ""
+        decided = self.details.decided(lab).items()
+        ids = [
+            id for id, one in decided if not isinstance(one, KeepRecord | KeepPlatform | AcceptLoss)
+        ]
+        extensions = self.details.extensions.items()
+        ids += [id for id, one in extensions if (one.source, one.lab) == (COMMAND, lab)]
+        history = self._standings.histories.get((self._student, lab))
+        if not ids and history and history.kept:
+            return self._settler.overrule((self._student, lab))
+        if not ids:
+            about = lab or "who they are; name a LAB to withdraw one about a grade"
+            raise DsvizError(f"{self._student.label} has no decision about {about}")
+        return [self._new(Withdraw, lab, replaces=tuple(ids))]
 
     def _close_review(self, keep: bool) -> list[Decision]:
-        lab = self._lab()
-        if not (self._own and self._own[0].under_review):
+        lab, own = self._lab(), self.details.own
+        if own and own[0].dispute and not own[0].under_review:
+            raise DsvizError(
+                "this review is about the platform: use --keep-record or --keep-platform"
+            )
+        if not (own and own[0].under_review):
             raise DsvizError(
                 f"no attempt of {self._student.label} at {lab} is under review; leave out the "
                 "option to see what the grade rests on"
             )
-        standing = self._own[0]
         if not keep:
-            return self._about(Action.ACCEPT, standing.under_review[0])
-        if standing.counts is None:
+            return [self._about(Accept, own[0].under_review[0])]
+        if own[0].counts is None:
             raise DsvizError("there is no earlier grade to keep; use --accept or --points")
-        return [one for scored in standing.under_review for one in self._about(Action.VOID, scored)]
+        return [self._about(Void, scored) for scored in own[0].under_review]
 
-    def _by_id(self, action: Action, id: str) -> list[Decision]:
-        for scored in (one for standing in self._own for one in standing.attempts):
+    def _by_id(self, kind: type[Accept | Void], id: str) -> Decision:
+        for scored in (one for standing in self.details.own for one in standing.attempts):
             if short(scored.work) == short(id):
-                return self._about(action, scored)
-        for own, extension in self._extensions.items() if action == Action.VOID else ():
+                return self._about(kind, scored)
+        for own, extension in self.details.extensions.items() if kind is Void else ():
             if short(own) == short(id):
-                return [self._new(action, extension.lab, target=own)]
+                return self._new(kind, extension.lab, target=own)
         raise DsvizError(
             f"{self._student.label} has nothing with the id {id}; leave out the option to "
             "list the ids"
         )
 
-    def _about(self, action: Action, scored: Scored) -> list[Decision]:
-        """A decision about a group's attempt is for all members, unless this one is in doubt."""
-        students, lab, decisions = self._standings.students, scored.attempt.lab, []
-        own = [one for one in students.attempts if self._student in students.members(one)]
-        is_in_doubt = scored.attempt.name in rival_groups(one for one in own if one.lab == lab)
-        for member in [self._student] if is_in_doubt else students.members(scored.attempt):
-            decided = self._decided(member, lab).items()
-            same = (
-                id
-                for id, one in decided
-                if students.works.get(one.target, one.target) == scored.work
-            )
-            decision = self._new(action, lab, target=scored.work, replaces=tuple(same))
-            decisions.append(replace(decision, who=member.identities[0]))
-        return decisions
+    def _about(self, kind: type[Accept | Void], scored: Scored) -> Decision:
+        attempt, works = scored.attempt, self._standings.students.works
+        if attempt.is_group:
+            command = decide_command(attempt.label, attempt.lab)
+            self.hints = [f"The other members of the group are not affected. For them: {command}"]
+        same = (
+            id
+            for id, one in self.details.decided(attempt.lab).items()
+            if isinstance(one, Accept | Void) and works.get(one.target, one.target) == scored.work
+        )
+        return self._new(kind, attempt.lab, target=scored.work, replaces=tuple(same))
 
-    def _about_identity(self, action: Action, *students: Student) -> tuple[str, ...]:
-        decided = (item for one in students for item in self._decided(one, "").items())
-        return tuple(id for id, one in decided if one.action == action)
+    def _about_identity(self, kind: type[Decision], *students: Student) -> tuple[str, ...]:
+        decided = (item for one in students for item in self.details.decided("", one).items())
+        return tuple(id for id, one in decided if isinstance(one, kind))
 
     def _join(self, name: str) -> Decision:
         other = _students(self._record, name, None)[0]
         if other is self._student:
             raise DsvizError(f"{name!r} is already taken for {self._student.label}")
         names = self._student.identities[0], other.identities[0]
-        replaced = self._about_identity(Action.SEPARATE, self._student, other)
-        return self._new(Action.JOIN, names=names, replaces=replaced)
+        replaced = self._about_identity(Separate, self._student, other)
+        return self._new(Join, names=names, replaces=replaced)
 
     def _separate(self, name: str) -> Decision:
         identities = self._record.facts.identities
@@ -235,70 +287,9 @@ class _Case:
         if len(rest) in (0, len(handles)):
             raise DsvizError(
                 f"{name!r} has to be one of several things that are taken for this student: "
-                f"{self._known_as()}"
+                f"{self.details.known_as()}"
             )
         given = _id(self._args.student)
         first = given if any(given in handles[id] for id in rest) else rest[0]
-        replaced = self._about_identity(Action.JOIN, self._student)
-        decision = self._new(Action.SEPARATE, names=(first, _id(name)), replaces=replaced)
-        return replace(decision, who=rest[0])
-
-    def erase(self) -> str:
-        """Erase the student, and say what is left to do."""
-        names = tuple(
-            sorted(own_hashes(self._student, self._standings.students, self._record.facts))
-        )
-        self._record.add(decision := Decision(Action.ERASE, time.time(), names=names))
-        self._record.purge()
-        label, folder = self._student.label, self._record.folder
-        return _ERASED.format(student=label, id=short(id_of(decision)), folder=folder)
-
-    def _known_as(self) -> str:
-        names: set[str] = set()
-        for one in map(self._record.facts.identities.__getitem__, self._student.identities):
-            names.update((*one.ids, f"{one.folder}/{one.label}" if one.folder else one.label))
-        return listed(names - {""})
-
-    def description(self) -> Iterator[str]:
-        """Yield all that the student's grades rest on."""
-        yield f"{self._student.name or self._student.label} is known as {self._known_as()}."
-        for standing in self._own:
-            yield f"{_headline(standing)}."
-            if deadline := self._standings.deadlines.of([self._student], standing.lab):
-                yield f"  Deadline: {in_words(deadline)}"
-            yield from (f"  {self._attempt(standing, one)}" for one in standing.attempts)
-            for decision in self._decided(self._student, standing.lab).values():
-                when = self._standings.deadlines.local(datetime.fromtimestamp(decision.time, UTC))
-                yield f"  Decision of {in_words(when)}: {described(decision)}"
-        for id, extension in self._extensions.items():
-            yield f"Extension {short(id)} for {extension.lab}: {_extension(extension)}"
-
-    def _attempt(self, standing: Standing, scored: Scored) -> str:
-        attempt, local = scored.attempt, self._standings.deadlines.local
-        parts = ["/".join(filter(None, (attempt.folder, attempt.file)))]
-        if scored.timing.time:
-            parts.append(f"handed in {in_words(local(scored.timing.time))}")
-        elif attempt.seen:
-            parts.append(f"downloaded {in_words(local(datetime.fromtimestamp(attempt.seen, UTC)))}")
-        if scored.points is None:
-            parts.append(scored.problem)
-        elif scored.penalty:
-            parts.append(
-                f"{scored.earned} - {scored.penalty} for being late = {scored.points} points"
-            )
-        else:
-            parts.append(f"{scored.points} points")
-        reviews = {one.work: one.review for one in standing.under_review}
-        if scored.is_void:
-            parts.append("void")
-        elif scored.work in reviews:
-            parts.append(f"under review: {reviews[scored.work]}")
-        elif standing.counts is scored:
-            parts.append("the best attempt")
-        return f"Attempt {short(scored.work)}: {'; '.join(parts)}"
-
-
-def _extension(extension: Extension) -> str:
-    if extension.seconds:
-        return f"{timedelta(seconds=extension.seconds)}, in nbgrader"
-    return f"until {extension.until or extension.unreadable}, in Moodle's worksheet"
+        replaced = self._about_identity(Join, self._student)
+        return self._new(Separate, who=rest[0], names=(first, _id(name)), replaces=replaced)

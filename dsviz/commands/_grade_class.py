@@ -14,11 +14,11 @@ from dsviz.classroom.course.creating import SECRET, secret_in
 from dsviz.classroom.course.finding import find_course, is_among_submissions
 from dsviz.classroom.course.folder import Course, course_in
 from dsviz.classroom.output.folder import PREVIEW, Record, create_folder, is_record
+from dsviz.classroom.output.merging import Copy
 from dsviz.classroom.platforms.gradebook import Choices, Gradebook, Labs
 from dsviz.classroom.platforms.packed import beneath, is_zip
 from dsviz.classroom.platforms.roster import Roster
-from dsviz.classroom.record.deadlines import Pair
-from dsviz.classroom.record.standings import Standing
+from dsviz.classroom.record.scoring import Standing
 from dsviz.classroom.record.store import FOLDER
 from dsviz.classroom.reports.question_sheets import write_sheets
 from dsviz.classroom.submissions.collecting import (
@@ -36,13 +36,12 @@ from dsviz.classroom.workers.many import Row, executor_of, jobs_of, run
 from dsviz.classroom.workers.progress import with_progress
 from dsviz.classroom.workers.work import Task
 from dsviz.commands._class_summary import Summary
+from dsviz.commands._open_record import OUT, read_nbgrader, use_late_plugin
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import lab_named
 from dsviz.grading.sandbox.cpu import usable_cores
 from dsviz.grading.sandbox.nursery import _require_sandbox
 from dsviz.grading.variant import make_secret
-
-OUT = "graded"
 
 
 @dataclass(frozen=True)
@@ -59,7 +58,7 @@ class Options:
     section: str = ""
     column: Sequence[str] = ()
     max_points: Sequence[str] = ()
-    overwrite: bool = False
+    same_term: bool = False
     by_folder: bool = False
     groups: Path | None = None
     questions: bool = False
@@ -97,6 +96,10 @@ def _grade_class(
     secret_file = options.secret or record.home / SECRET
     if options.secret or secret_file.exists():
         secret_in(secret_file)  # a mistake stops the command before it has changed anything
+    record.is_same_term = options.same_term
+    record.require_same_term()
+    use_late_plugin(record)
+    others = [Copy(record, folder, options.same_term) for folder in copies]
     collector, gradebook = _read(record, roots, options, out)
     summary = Summary(record, collector, gradebook, out / PREVIEW if options.quick else None)
     jobs = options.jobs or usable_cores()
@@ -105,14 +108,11 @@ def _grade_class(
             create_folder(out)
         secret = _secret(secret_file, summary.notes)
         grader = Grader(secret, not options.quick, not options.no_sandbox, options.regrade)
-        _collect(record, collector, copies, grader, summary.notes)
+        _collect(record, collector, others, grader, summary.notes)
         _grade(record, collector, options, grader, executor, jobs)
-        record.decide()
-        overwritten: set[Pair] = set()
-        if gradebook and options.overwrite:
-            own = _standings_of(record, collector)
-            overwritten = record.overwrite(one for one in own if one.lab in gradebook.labs.main)
-        written = record.write(overwritten, summary.preview)
+        record.remember_times()
+        summary.is_roster_fresh = gradebook is not None and record.read_roster(gradebook)
+        written = record.write(summary.preview)
         if options.questions:
             standings = _standings_of(record, collector) if roots else _of_lab(record, options.lab)
             folder = summary.preview or out
@@ -161,24 +161,18 @@ def _other_labs(record: Record) -> list[str]:
 
 
 def _collect(
-    record: Record, collector: Collector, copies: Sequence[Path], grader: Grader, notes: list[str]
+    record: Record, collector: Collector, copies: Sequence[Copy], grader: Grader, notes: list[str]
 ) -> None:
     """Store the attempts of the downloads, and the facts of other copies and of nbgrader."""
-    notes += [record.merge(copy, grader) for copy in copies]
+    for copy in copies:
+        if erased := copy.erasures():
+            said = f"This merge erases these students, as the other copy has: {', '.join(erased)}."
+            print(said, file=sys.stderr, flush=True)
+        notes.append(copy.merge(grader))
     collector.store()
     read_nbgrader(record)
-    if erased := record.purge():
-        notes.append(f"Left out the attempts of erased students: {erased}.")
-
-
-def read_nbgrader(record: Record) -> None:
-    """Add what was entered into nbgrader's gradebook, if this is the record that nbgrader uses."""
-    is_shared = record.course and record.folder.resolve() == (record.home / OUT).resolve()
-    if is_shared and (record.home / "gradebook.db").is_file():
-        from dsviz.classroom.nbgrader.connection import sync_gradebook
-        from dsviz.classroom.nbgrader.gradebook import Places  # nbgrader is slow to import
-
-        sync_gradebook(record, Places.in_course(record.home.resolve()))
+    if count := record.purge():
+        notes.append(f"Left out the attempts of erased students: {count}.")
 
 
 def _grade(

@@ -19,6 +19,7 @@ from typing import NamedTuple
 
 from dsviz._files import write_atomically
 from dsviz.commands._releases import DIGITS, cells, checksum, closest_release, content, released
+from dsviz.content._installation import notebooks_of
 from dsviz.errors import DsvizError
 
 MANIFEST = ".dsviz-course.json"
@@ -241,6 +242,18 @@ def located(path: Path) -> Path:
         return renamed_lab(folder / path) or folder / path
     lab = folder / "labs" / path.stem / path
     return lab if lab.is_file() else renamed_lab(lab) or renamed_lab(path) or path
+
+
+def is_own(path: Path) -> bool:
+    """Whether a notebook is a learner's own, so that it may run without the full sandbox.
+
+    A submission can contain a copy of the course, so the command has to be run in that copy or
+    right beside it.
+    """
+    path, here = Path(os.path.abspath(located(path))), Path.cwd()
+    copy = copy_around(path)
+    is_here = copy is not None and (here.is_relative_to(copy) or here == copy.parent)
+    return is_here or path.resolve().is_relative_to(notebooks_of("labs").resolve())
 
 
 def lab_in(notebook: bytes) -> object:

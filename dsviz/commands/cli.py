@@ -296,7 +296,7 @@ def _parser() -> argparse.ArgumentParser:
         help="what that column is worth, if the roster does not say",
     )  # fmt: skip
     grade.add_argument(
-        "--overwrite", action="store_true", help="also replace grades that were set by hand"
+        "--same-term", action="store_true", help="go on although the dates suggest another term"
     )
     grade.add_argument(
         "--groups", type=Path, metavar="FILE", action=_Once,
@@ -487,8 +487,8 @@ def _judge(args: argparse.Namespace) -> int:
 def _grade(args: argparse.Namespace) -> int:
     from dsviz.classroom.submissions.folders import is_class
 
-    if (args.column or args.max_points or args.overwrite) and args.roster is None:
-        raise DsvizError("--column, --max-points and --overwrite need a roster: add --roster FILE")
+    if (args.column or args.max_points) and args.roster is None:
+        raise DsvizError("--column and --max-points need a roster: add --roster FILE")
     if args.groups is not None and args.roster is None:
         raise DsvizError("--groups fills in the roster for each member: add --roster FILE")
     classes = [path for path in args.paths if is_class(path) and args.gradescope is None]
@@ -508,8 +508,10 @@ def _grade(args: argparse.Namespace) -> int:
         raise DsvizError("--questions needs a folder or zip with the submissions of a class")
     if args.roster is not None:
         raise DsvizError("--roster needs a folder or zip with the submissions of a class")
-    if args.regrade or args.section:
-        raise DsvizError("--regrade and --section are for a class, not for one notebook")
+    if args.regrade or args.section or args.same_term:
+        raise DsvizError(
+            "--regrade, --section and --same-term are for a class, not for one notebook"
+        )
     from dsviz.classroom.course.finding import find_course
     from dsviz.classroom.course.folder import course_in
 
@@ -531,6 +533,7 @@ def _grade_one(args: argparse.Namespace, home: Path) -> int:
             sandboxed=args.secret is not None and not args.no_sandbox,
         )  # fmt: skip
     from dsviz.classroom.course.creating import SECRET
+    from dsviz.commands._working_copy import is_own
     from dsviz.commands.grade import grade_file
 
     # In a course folder, one notebook gets the grade that it would get with its class.
@@ -539,7 +542,8 @@ def _grade_one(args: argparse.Namespace, home: Path) -> int:
         print("This is only a preview: its search is short.", file=sys.stderr)
     return grade_file(
         args.paths[0], args.json, args.html, secret, args.student,
-        args.thorough or bool(secret and not args.quick), bool(secret and not args.no_sandbox),
+        args.thorough or bool(secret and not args.quick),
+        not args.no_sandbox and bool(secret or not is_own(args.paths[0])),
     )  # fmt: skip
 
 

@@ -23,7 +23,8 @@ _ABOUT = (
 _GRADE_IN_JUPYTER = "Run the next cell, and press **Save and grade** to see"
 _GRADE_FROM_PAGE = (
     "Download the notebook, and submit that file if you are in a class. If you have "
-    "[installed the course](../index.html#solving-a-lab), run `python -m dsviz grade {}` to see"
+    "[installed the course](../index.html#solving-a-lab), run "
+    "`python -m dsviz grade --no-sandbox {}` to see"
 )
 
 

@@ -2,12 +2,16 @@
 
 import csv
 import io
+import time
 from typing import NamedTuple
 
 from dsviz.classroom.output.folder import Record
 from dsviz.classroom.platforms.gradebook import Choices, Gradebook
+from dsviz.classroom.record.comparison import TO_TYPE
 from dsviz.classroom.record.facts import Result
 from dsviz.classroom.record.policy import definition_of
+from dsviz.classroom.record.settling import Settler
+from dsviz.classroom.reports import import_files
 from dsviz.classroom.reports.attention import reviews
 from dsviz.classroom.reports.import_notes import ImportNotes
 from dsviz.classroom.submissions.collecting import Collector, Download, assignments_of, labs_of
@@ -45,27 +49,30 @@ def recorded(roster, points, folder, choices):
             basis = definition_of(lab_named(attempt.lab)).basis
             if got is not None:
                 record.add(Result(attempt.work, attempt.lab, basis, points=got, max=10))
-        record.decide()
+        if book:
+            record.read_roster(book)
     return record, collector, book
 
 
-def fill(roster, points, folder, columns=(), overwrite=False, **choices):
+def fill(roster, points, folder, columns=(), keep_record=False, **choices):
     """Write the files for each submitter's points in each lab into `folder`, and import them."""
     record, collector, book = recorded(roster, points, folder, Choices(columns, **choices))
     standings = record.standings()
-    overwritten = record.overwrite(standings.by_pair.values()) if overwrite else ()
-    comparisons = record.export(overwritten)
-    notes = ImportNotes(comparisons, record.standings(), book)
+    settler = Settler(record.facts, standings, time.time())
+    for pair, standing in standings.by_pair.items() if keep_record else ():
+        if standing.dispute and standing.dispute.kind not in TO_TYPE:
+            record.add(*settler.keep_record(pair))
+    written = record.export()
+    notes = ImportNotes(written, book)
     problems = [*reviews(record.standings(), folder)]
     problems += notes.problems(collector.attempts, record.facts)
     said = "\n".join([*notes.lines(folder), *problems])
     rows = [roster.head, *map(list, roster.rows)]
-    sheets = {one.file: one.sheet for one in comparisons if one.file}
-    for name, content in record.import_files(comparisons).items():
-        (folder / name).write_bytes(content)
+    for name, comparisons in written.files.items():
+        (folder / name).write_bytes(content := import_files.import_file(comparisons))
         text = io.StringIO(content.decode("utf-8-sig"), newline="")
-        head, *lines = csv.reader(text, delimiter=sheets[name].separator)
-        import_into(rows, head, lines, {sheets[name].column})
+        head, *lines = csv.reader(text, delimiter=comparisons[0].sheet.separator)
+        import_into(rows, head, lines, {comparisons[0].sheet.column})
     return Imported(rows, said, not problems)
 
 

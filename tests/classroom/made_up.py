@@ -7,7 +7,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from zoneinfo import ZoneInfo
 
-from dsviz.classroom.record.facts import Attempt, Decision, Facts, Identity, Result, Source
+from dsviz.classroom.record.facts import Attempt, Facts, Identity, Result, Source
 from dsviz.classroom.record.policy import Definition, Policy
 from dsviz.classroom.record.standings import standings_of
 from dsviz.classroom.record.term import Term
@@ -55,8 +55,8 @@ class MadeUp:
             self.facts.add(Result(work, LAB, "basis", parts=(("", points),), **marks))
         return work
 
-    def decide(self, action, name, **fields):
-        return self.facts.add(Decision(action, self.now(), self.student(name), LAB, **fields))
+    def decide(self, kind, name, **fields):
+        return self.facts.add(kind(self.now(), self.student(name), LAB, **fields))
 
     def standings(self, *rules, **term):
         return standings_of(self.facts, policy(*rules, **term))

@@ -37,7 +37,7 @@ class Remembering:
 
     def submit(self, work, task):
         Remembering.count += 1
-        key = repr((task.lab, task.cells, task.notes, task.custom))
+        key = repr((task.lab, task.cells, task.notes, task.custom, task.written))
         if key not in self.outcomes:
             self.outcomes[key] = work(replace(task, thorough=False))
         future = Future()

@@ -4,6 +4,7 @@ import gzip
 import os
 import re
 import shutil
+from itertools import count
 from pathlib import Path
 
 import pytest
@@ -222,7 +223,8 @@ def test_two_accounts_with_one_row_need_a_review_and_can_be_separated(dsviz):
     assert (status, "liwei_100 and liwei_200 are each taken for Li Wei" in said) == (1, True)
     assert dsviz("decide", "417", "--not-same-as", "liwei_200")[0] == 0
     assert grades() == {"liwei_100": "1", "liwei_200": "2"}
-    assert table(f"graded/gradebook-r-{SLUG}.csv")[1:] == [["Li Wei", "417", "1"]]
+    [file] = Path("graded").glob("gradebook-*.csv")
+    assert table(file)[1:] == [["Li Wei", "417", "1"]]
 
 
 # Grades that are set on the platform -------------------------------------------------------------
@@ -232,33 +234,18 @@ def test_two_accounts_with_one_row_need_a_review_and_can_be_separated(dsviz):
 def with_cell(dsviz):
     """Grade Pia's 1 point with a fresh roster that has this cell."""
 
+    others = count()  # so that no roster repeats an earlier one
+
     def run(cell):
         files = {
             f"d/lundpia_4102_1_{NB}": worth(1),
-            "r.csv": f'{CANVAS}"Lund, Pia",4102,pl,A,{cell}',
+            "r.csv": f'{CANVAS}"Lund, Pia",4102,pl,A,{cell}\nZoe,7,zoe,A,{next(others)}',
         }
         status, said = dsviz("grade", "d", "--roster", "r.csv", files=files)
         return status, grades()["lundpia_4102"], said
 
     run("")
     return run
-
-
-def test_a_grade_may_go_back_to_one_that_was_set_earlier(with_cell):
-    assert [with_cell(cell)[:2] for cell in "7977"] == [(0, cell) for cell in "7977"]
-
-
-@pytest.mark.parametrize("between", [[], ["5"], ["1"]])
-def test_points_that_were_exported_can_be_changed_on_the_platform(dsviz, with_cell, between):
-    dsviz("decide", "4102", SLUG, "--points", 5)
-    assert [with_cell(cell)[:2] for cell in between] == [(0, "5")] * len(between)
-    assert [with_cell("6")[:2] for _ in range(2)] == [(0, "6")] * 2
-
-
-def test_points_that_are_not_imported_yet_beat_the_cell(dsviz, with_cell):
-    with_cell("7")
-    dsviz("decide", "4102", SLUG, "--points", 5)
-    assert with_cell("7")[:2] == (0, "5")
 
 
 @pytest.mark.parametrize("cell", ["1e308", "9" * 400])
@@ -268,7 +255,7 @@ def test_a_huge_number_is_no_grade(with_cell, cell):
 
 def test_an_excused_lab_is_not_in_the_total(with_cell):
     with_cell("EX")
-    assert table("graded/grades.csv")[2][-3:] == ["EX", "0", ""]
+    assert table("graded/grades.csv")[3][-3:] == ["EX", "0", ""]
     assert with_cell("")[:2] == (0, "1")
 
 
@@ -276,7 +263,7 @@ def test_a_voided_grade_that_the_platform_still_has_is_named(dsviz, with_cell):
     with_cell("1")
     dsviz("decide", "4102", "--void", re.findall(r"Attempt (\w+)", dsviz("decide", "4102")[1])[0])
     status, _, said = with_cell("1")
-    assert (status, "but still has 1 in the column" in said, with_cell("")[0]) == (1, True, 0)
+    assert (status, "may still have 1 in the column" in said, with_cell("")[0]) == (1, True, 0)
 
 
 # Several copies ---------------------------------------------------------------------------------
@@ -302,9 +289,9 @@ def laptop(dsviz, tmp_path):
 def test_a_merge_grades_nothing_again_and_leaves_the_copy_alone(dsviz, laptop):
     laptop("grade", "b", files=into("b", attempt("ben", "13-10-00-00", worth(2))))
     before = {path: path.read_bytes() for path in Path("../ta").rglob("*") if path.is_file()}
-    count = Remembering.count
+    graded = Remembering.count
     status, said = dsviz("grade", "../ta/graded")
-    assert (status, "with 1 new attempt." in said, Remembering.count) == (0, True, count)
+    assert (status, "with 1 new attempt." in said, Remembering.count) == (0, True, graded)
     assert grades() == {"ada": "1", "ben": "1.5"}
     assert "costs 0.5" in next(Path("graded/feedback").glob("ben*")).read_text("utf-8")
     assert before == {path: path.read_bytes() for path in before}
@@ -313,9 +300,9 @@ def test_a_merge_grades_nothing_again_and_leaves_the_copy_alone(dsviz, laptop):
 def test_a_result_with_another_secret_does_not_count(dsviz, laptop):
     files = into("b", attempt("ben", "12-10-00-00", worth(2))) | {"course.secret": "other" * 4}
     laptop("grade", "b", files=files)
-    count = Remembering.count
+    graded = Remembering.count
     assert "another secret" in dsviz("grade", "../ta/graded")[1]
-    assert (grades()["ben"], Remembering.count) == ("2", count + 1)
+    assert (grades()["ben"], Remembering.count) == ("2", graded + 1)
 
 
 @pytest.mark.parametrize(("theirs", "status", "points"), [(7, 0, "7"), (8, 1, "")])
@@ -328,15 +315,18 @@ def test_decisions_that_conflict_need_a_review(dsviz, laptop, theirs, status, po
     assert (dsviz("grade", "../ta/graded")[0], grades()) == (0, {"ada": "9"})
 
 
-def test_settling_a_conflict_names_a_file_even_if_its_points_were_exported(dsviz, laptop):
-    roster = {"roster.csv": f"{CANVAS}Ada,1,ada,A,\n"}
+def test_after_a_conflict_a_roster_shows_whose_import_came_last(dsviz, laptop):
+    roster = {"roster.csv": f"{CANVAS}Ada,1,ada,A,"}
     for run, points in ((laptop, 8), (dsviz, 7)):
         run("grade", "in", "--roster", "roster.csv", files=roster)
         assert f"1 -> {points} (overwritten)" in run("decide", "ada", SLUG, "--points", points)[1]
     dsviz("grade", "../ta/graded")
-    assert "Gradebook to import" in dsviz("decide", "ada", SLUG, "--points", 7)[1]
-    assert "Gradebook to import" not in dsviz("grade")[1]
-    assert "Gradebook to import" not in dsviz("decide", "ada", SLUG, "--points", 7)[1]
+    assert "No roster has shown" in dsviz("decide", "ada", SLUG, "--points", 7)[1]
+    status, said = dsviz(
+        "grade", "--roster", "new.csv", files={"new.csv": f"{CANVAS}Ada,1,ada,A,8"}
+    )
+    assert (status, "That was an earlier export" in said) == (1, True)
+    assert "8 -> 7 (overwritten)" in dsviz("decide", "ada", SLUG, "--keep-record")[1]
 
 
 def test_a_merge_does_not_count_work_that_was_only_downloaded_again(dsviz, laptop):
@@ -381,7 +371,7 @@ def test_a_grade_that_a_ta_has_imported_is_not_taken_for_one_by_hand(dsviz, lapt
     files = into("b", attempt("ben", "12-10-00-00", worth(1))) | {"r.csv": roster}
     laptop("grade", "b", "--roster", "r.csv", files=files)
     files = into("c", attempt("ben", "12-11-00-00", worth(2))) | {"r.csv": roster + "1"}
-    assert "ben keeps 1" in dsviz("grade", "c", "--roster", "r.csv", files=files)[1]
+    assert "Review ben" in dsviz("grade", "c", "--roster", "r.csv", files=files)[1]
     assert "1 -> 2 (overwritten): ben" in dsviz("grade", "../ta/graded")[1]
 
 

@@ -137,7 +137,7 @@ def test_a_doubtful_column_stops_the_run_and_the_advice_works(case, filled):
     with pytest.raises(DsvizError) as error:
         filled(DOUBTFUL[case], CANVAS)
     option = shlex.split(re.search(r"add --column (.*)\. Otherwise", str(error.value))[1])
-    choices = {"overwrite": True, "maxima": ["10"] * (case == "no points")}
+    choices = {"keep_record": True, "maxima": ["10"] * (case == "no points")}
     assert filled(DOUBTFUL[case], CANVAS, *option, **choices)[0][4][4] == "0"
 
 
@@ -156,7 +156,7 @@ def test_the_wrong_labs_notebook_does_not_replace_an_earlier_grade(filled):
     rows, said, _ = filled(roster, CANVAS | {"vegatomas_4104_90014_a": {"04-quorum": 0}})
     assert column(rows, "04-quorum (6)") == ["9.00"] * 4
     assert column(rows, f"{LAB} (7)") == ["2", "1", "0", ""]
-    assert "Vega, Tomas (4104) keeps 9.00 instead of 0" in said
+    assert "Review vegatomas_4104 (04-quorum): The platform has 9" in said
 
 
 def test_a_doubt_about_a_stray_labs_column_stops_nobody_else(filled):
@@ -245,7 +245,7 @@ def test_a_grade_that_the_platform_would_ignore_is_reported(filled):
 def test_the_changes_are_printed(filled):
     roster = canvas((LAB, "10.00", ""))
     roster[3][4], roster[4][4] = "7.50", "0.00"
-    assert filled(roster, CANVAS, overwrite=True)[1].splitlines()[1:4] == [
+    assert filled(roster, CANVAS, keep_record=True)[1].splitlines()[1:4] == [
         "  no grade -> 2: Okafor, Mira (4101)",
         "  7.50 -> 1 (overwritten): Lind, Jonas (4102)",
         "  Unchanged: 1.",
@@ -358,7 +358,7 @@ def test_canvas_keeps_combining_marks_in_a_files_name(name, filled):
 )
 def test_a_translated_worksheet_is_filled_in(head, word, maximum, old, expected, filled):
     roster = worksheet(head, word, maximum, old)
-    rows, _, complete = filled(roster, MOODLE, overwrite=True)
+    rows, _, complete = filled(roster, MOODLE, keep_record=True)
     assert (rows[0], [row[4] for row in rows[1:]], complete) == (roster[0], expected, True)
 
 
@@ -434,7 +434,7 @@ def test_a_graded_worksheet_may_be_another_assignments_when_groups_submit(filled
     roster = with_column(worksheet(grade="9.00"), 4, "Group", *RED_AND_BLUE)
     with pytest.raises(DsvizError, match=f"--column {LAB}=Grade"):
         filled(roster, TEAMS)
-    assert column(filled(roster, TEAMS, "Grade", overwrite=True)[0], "Grade") == [
+    assert column(filled(roster, TEAMS, "Grade", keep_record=True)[0], "Grade") == [
         "2",
         "2",
         "1",

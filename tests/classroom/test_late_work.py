@@ -97,7 +97,7 @@ def test_a_changed_date_applies_to_every_section_without_grading_again(grade, ds
     count = Remembering.count
     status, points, said = grade({}, RULE + EXTENDED, folder="b")
     assert (status, points, f"ada, {SLUG}: 1 -> 2" in said) == (0, {"ada": "2", "ben": "1.5"}, True)
-    assert table(f"graded/gradebook-a-{SLUG}.csv")[1] == ["ada", "Ada Byron", "2"]
+    assert table(f"graded/gradebook-a-{SLUG}-2.csv")[1] == ["ada", "Ada Byron", "2"]
     terms = {
         TERM + RULE + EXTENDED.replace("14", "01"): ["1", "1.5"],  # it never shortens the time
         TERM + RULE.replace("5", "1"): ["1.8", "1.9"],

@@ -34,7 +34,7 @@ def sheet(head, words, grades=("",) * 4, times=("-",) * 4):
 @pytest.fixture
 def fill(filled):  # noqa: F811
     def run(rows):
-        rows, said, complete = filled(rows, MOODLE, overwrite=True)
+        rows, said, complete = filled(rows, MOODLE, keep_record=True)
         return [row[GRADE] for row in rows[1:]], said, complete
 
     return run
@@ -57,7 +57,7 @@ def fill(filled):  # noqa: F811
 def test_a_locked_grade_is_reported(head, yes, no, fill):
     grades, said, complete = fill(sheet(head, [no, yes, yes, yes]))
     assert (grades, complete) == (["", "1", "0", ""], False)
-    assert "the grade of Mira Okafor (Participant 6101) is locked" in said
+    assert ("Review Mira Okafor" in said, "Type 2 into that cell" in said) == (True, True)
     assert "unclear" not in said
 
 

@@ -3,11 +3,12 @@
 import json
 import shutil
 from contextlib import contextmanager
+from datetime import timedelta
 
 import nbformat
 import pytest
 from classroom import test_nbgrader
-from classroom.terms import worth
+from classroom.terms import grades, worth
 from classroom.test_nbgrader import QUICK, command, exported
 from classroom.test_platforms import NB, SLUG, TWO, ZERO
 from classroom.test_students import put, zipped
@@ -210,6 +211,20 @@ def test_a_tas_manual_scores_survive_a_merge(course):
     assert export(course) == {"ada": "7.0"}
 
 
+def test_a_score_or_an_extension_can_be_removed_after_the_folder_is_renamed(course):
+    steps = f'time_zone = "UTC"\nsteps = [{{ lab = "{SLUG}", due = 2026-10-12 }}]\n'
+    put(course, {"course.toml": f"{steps}[late]\npercent_per_day = 10"})
+    hand_in(course, ada=TWO)
+    put(course, {f"submitted/ada/{SLUG}/timestamp.txt": "2026-10-13 10:00:00 UTC"})
+    autograde(course)
+    for score, extension, points in ((5, timedelta(1), "7.0"), (None, None, "1.0")):
+        with by_hand(course, "ada") as submission:
+            next(one for one in submission.grades if one.name == "check-all").manual_score = score
+            submission.assignment.extension = extension
+        assert export(course) == {"ada": points}
+        course = course.rename(course.with_name(f"renamed-{points}"))
+
+
 def test_a_due_date_and_a_penalty_apply_to_what_is_already_graded(course):
     hand_in(course, ada=TWO, ben=TWO)
     for student, day in (("ada", 15), ("ben", 14)):
@@ -224,6 +239,8 @@ def test_a_due_date_and_a_penalty_apply_to_what_is_already_graded(course):
         assert autograde(course).count("Skipping existing") == 1
         assert export(course) == {"ada": score, "ben": "2.0"}
     assert autograde(course).count("Skipping existing") == 2
+    command(course, "dsviz", "grade")
+    assert grades(folder=course / "graded") == {"ada": "1.5", "ben": "2"}
 
 
 def test_without_the_sandbox_or_the_secret_nothing_is_graded_or_removed(course, monkeypatch):

@@ -210,7 +210,7 @@ def test_an_earlier_releases_nbgrader_gradebook_opens_whole(release, ben, tmp_pa
         assert book.find_submission(SLUG, "ada").extension is None
 
 
-@pytest.mark.parametrize(("text", "said"), [("{", "is damaged"), ('{"version": 5}', "upgrade")])
+@pytest.mark.parametrize(("text", "said"), [("{", "is damaged"), ('{"version": 6}', "upgrade")])
 def test_a_record_that_cannot_be_read_is_left_alone(text, said, dsviz):
     status, printed = dsviz(
         "grade", "in", files={"graded/record.json": text, "in/a.ipynb": worth(0)}

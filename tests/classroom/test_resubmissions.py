@@ -154,3 +154,14 @@ def test_a_link_in_the_exchange_is_not_followed(course):
     assert [path.parts[-3] for path in course.glob(f"submitted/*/*/{NB}")] == ["ada"]
     command(course, "dsviz", "grade")
     assert "links are not followed" in (course / "graded/marks.csv").read_text("utf-8")
+
+
+def test_a_new_term_collects_nothing_of_the_last_one(course):
+    set_due(course, datetime.now(UTC) + timedelta(hours=1))
+    submit(course, "ada", 2, datetime.now(UTC))
+    graded(course)
+    assert "generate_assignment" in command(course, "dsviz", "new-term")
+    command(course, "nbgrader", "generate_assignment", SLUG)
+    submit(course, "ada", 1, datetime.now(UTC))
+    graded(course)
+    assert exported(course) == {"ada": "1.0"}

@@ -95,8 +95,8 @@ def test_grades_in_a_column_that_only_may_be_the_labs_are_not_overwritten(filled
     with pytest.raises(DsvizError, match=f"--column '{LAB}=Lab 3'"):
         filled(used, {folder("abyron"): 5})
     assert filled(used, {folder("abyron"): 5}, f"{LAB}=Lab 3")[0][3][6] == "11"
-    assert filled(used, {folder("abyron"): 5}, "Lab 3", overwrite=True)[0][3][6] == "10"
-    assert filled(used, {folder("abyron"): 5}, "quiz", overwrite=True)[0][3][5:7] == ["2.5", "11"]
+    assert filled(used, {folder("abyron"): 5}, "Lab 3", keep_record=True)[0][3][6] == "10"
+    assert filled(used, {folder("abyron"): 5}, "quiz", keep_record=True)[0][3][5:7] == ["2.5", "11"]
     with pytest.raises(DsvizError, match="has no column 'Exam'"):
         filled(used, {folder("abyron"): 5}, "Exam")
 

@@ -6,8 +6,10 @@ import pytest
 from classroom.made_up import LAB, MadeUp, policy, seconds
 
 from dsviz.classroom.platforms.stated_times import read_time
-from dsviz.classroom.record.facts import Action, Facts
-from dsviz.classroom.record.standings import State, standings_of
+from dsviz.classroom.record.decisions import Accept, AdjustPoints, SetPoints, Void, Withdraw
+from dsviz.classroom.record.facts import Facts
+from dsviz.classroom.record.scoring import State
+from dsviz.classroom.record.standings import standings_of
 
 pytestmark = pytest.mark.guard
 
@@ -130,9 +132,9 @@ def test_a_group_has_the_longest_extension_of_its_members():
     [
         (4, [], (4, REVIEW)),
         (10, [], (10, GRADED)),  # a review could not raise it
-        (4, [Action.ACCEPT], (9, GRADED)),
-        (4, [Action.VOID], (4, GRADED)),
-        (4, [Action.ACCEPT, Action.VOID], (4, REVIEW)),  # by two people
+        (4, [Accept], (9, GRADED)),
+        (4, [Void], (4, GRADED)),
+        (4, [Accept, Void], (4, REVIEW)),  # by two people
         (4, [2.5], (2.5, BY_HAND)),
         (10, [2.5, 2.5], (2.5, BY_HAND)),
         (4, [2.5, 3], (None, REVIEW)),
@@ -143,20 +145,20 @@ def test_decisions_about_an_attempt_under_review(other, decisions, expected):
     made.attempt("ada", other, "2026-10-11T12:00:00")
     work = made.attempt("ada", 9, IN_TIME, review="It is a copy of the solution")
     for one in decisions:
-        if isinstance(one, Action):
+        if isinstance(one, type):
             made.decide(one, "ada", target=work)
         else:
-            made.decide(Action.POINTS, "ada", points=one, out_of=10)
+            made.decide(SetPoints, "ada", points=one, out_of=10)
     assert outcome(made.standing(RULE)) == expected
 
 
 def test_a_decision_ends_when_another_replaces_it():
     made = MadeUp()
     made.attempt("ada", 9, A_DAY_LATE)
-    first = made.decide(Action.POINTS, "ada", points=2, out_of=10)
-    second = made.decide(Action.POINTS, "ada", points=10, out_of=10, replaces=(first,))
+    first = made.decide(SetPoints, "ada", points=2, out_of=10)
+    second = made.decide(SetPoints, "ada", points=10, out_of=10, replaces=(first,))
     assert outcome(made.standing(RULE)) == (10, BY_HAND)
-    made.decide(Action.WITHDRAW, "ada", replaces=(second,))
+    made.decide(Withdraw, "ada", replaces=(second,))
     assert outcome(made.standing(RULE)) == (8, GRADED)
 
 
@@ -168,7 +170,7 @@ def test_the_order_of_the_facts_does_not_matter(seed):
         time = random.choice(["", IN_TIME, A_DAY_LATE, TWO_DAYS_LATE])
         work = made.attempt(name, random.randint(0, 10), time, random.choice(["", "", "Why?"]))
         if random.random() < 0.3:
-            made.decide(random.choice([Action.ACCEPT, Action.VOID]), name.split()[0], target=work)
+            made.decide(random.choice([Accept, Void]), name.split()[0], target=work)
     shuffled = Facts(
         **{
             kind: dict(random.sample([*own.items()], len(own)))
@@ -181,3 +183,100 @@ def test_the_order_of_the_facts_does_not_matter(seed):
         return [(one.student.label, *outcome(one), one.reason) for one in found]
 
     assert outcomes(shuffled) == outcomes(made.facts)
+
+
+# Adding an attempt never lowers a grade -----------------------------------------------------------
+
+
+@pytest.mark.parametrize("is_from_version_4", [False, True])
+def test_manual_scores_are_for_the_attempt_that_was_shown_and_for_later_ones(is_from_version_4):
+    def adjusted(made, work):
+        target = "" if is_from_version_4 else work
+        made.decide(AdjustPoints, "ada", points=8, out_of=10, parts=("",), target=target)
+
+    made = MadeUp()
+    adjusted(made, made.attempt("ada", 2, IN_TIME))
+    made.attempt("ada", 6, A_DAY_LATE)
+    assert outcome(made.standing(RULE)) == (8, BY_HAND)
+
+    made = MadeUp()
+    made.attempt("ada", 0, IN_TIME)
+    adjusted(made, made.attempt("ada", 6, A_DAY_LATE))
+    assert outcome(made.standing(RULE)) == (7, BY_HAND)
+
+
+@pytest.mark.parametrize("seed", range(40))
+def test_no_new_attempt_lowers_a_grade(seed):
+    random, made, best = Random(seed), MadeUp(), 0
+    for minute in range(8):
+        time = random.choice(["", f"2026-10-{random.randint(11, 15)}T12:0{minute}:00"])
+        made.attempt("ada", random.randint(0, 10), time, random.choice(["", "", "Why?"]))
+        standing = made.standing(RULE)
+        assert (standing.points or 0) >= best
+        if minute == 3 and (shown := [*standing.under_review, standing.counts][0]):
+            made.decide(AdjustPoints, "ada", points=5, out_of=10, parts=("",), target=shown.work)
+        best = made.standing(RULE).points or 0
+
+
+# A time that its source contradicts ---------------------------------------------------------------
+
+HOUR = 3600
+EXTENDED = RULE + table("extensions", "ada", "2026-10-14T18:00:00")
+
+
+@pytest.mark.parametrize(
+    ("rules", "time", "late_by", "expected"),
+    [
+        (RULE, "12T17:30", 2.5 * HOUR, (None, REVIEW)),  # downloaded three hours to the west
+        (RULE, "12T20:30", 0, (None, REVIEW)),  # or to the east
+        (RULE, "12T20:30", 2.5 * HOUR + 40, (8, GRADED)),
+        (RULE, "12T17:30", 0, (9, GRADED)),
+        (RULE, "12T22:30", 7.5 * HOUR, (8, GRADED)),  # another zone, but the same penalty
+        (RULE, "13T18:59", 24 * HOUR, (7, GRADED)),  # "1 day" hides the minutes
+        (RULE, "15T12:00", 0, (6, GRADED)),  # Moodle has no due date
+        (EXTENDED, "14T12:00", 42 * HOUR, (9, GRADED)),  # Moodle lacks the extension
+        (EXTENDED, "14T17:30", 2.5 * HOUR, (None, REVIEW)),
+        (FREE, "12T17:30", 2.5 * HOUR, (9, GRADED)),
+    ],
+)
+def test_moodles_status(rules, time, late_by, expected):
+    made = MadeUp()
+    made.attempt("ada", 9, f"2026-10-{time}", late_by=late_by)
+    assert outcome(made.standing(rules)) == expected
+
+
+def test_a_worksheet_in_the_right_zone_settles_that_review():
+    made = MadeUp()
+    work = made.attempt("ada", 9, "2026-10-12T17:30")  # as version 4 has stored it
+    made.attempt("ada", 9, "2026-10-12T17:30", work=work, late_by=2.5 * HOUR)
+    assert "America/New_York" in made.standing(RULE).reason
+    made.attempt("ada", 9, "2026-10-12T20:30", work=work, late_by=2.5 * HOUR)
+    assert outcome(made.standing(RULE)) == (8, GRADED)
+
+
+@pytest.mark.parametrize(
+    ("uploads", "expected"),
+    [
+        (["1_7", "LATE_1_7"], (None, REVIEW)),  # an extension was revoked
+        (["LATE_1_7", "1_7"], (9, GRADED)),  # or granted
+        (["1_7", "LATE_1_8"], (9, GRADED)),  # the same notebook was uploaded again
+    ],
+)
+def test_canvas_marks_an_upload_as_late_afterward(uploads, expected):
+    made = MadeUp()
+    for name in uploads:
+        about = {"platform": "Canvas", "feedback_as": (f"ada_{name}_a.ipynb",), "work": "same"}
+        made.attempt("ada", 9, is_marked_late="LATE" in name, **about)
+    assert outcome(made.standing(RULE)) == expected
+
+
+@pytest.mark.parametrize(
+    ("lists", "in_review"),
+    [(["ada ben fay", "ada ben"], ["fay"]), (["ada ben", "cy fay"], []), (["ada fay"] * 2, [])],
+)
+def test_a_member_whom_another_list_lacks_needs_a_review(lists, in_review):
+    made = MadeUp()
+    for names in lists:
+        made.attempt(names, 9, IN_TIME, work="same", label="Team 1")
+    found = made.standings(RULE).by_pair.values()
+    assert [one.student.label for one in found if one.state == REVIEW] == in_review

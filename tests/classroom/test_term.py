@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from classroom.importing import import_into
-from classroom.terms import worth
+from classroom.terms import Remembering, worth
 from classroom.test_gradebooks import FILE, canvas, column, saved, worksheet
 from classroom.test_platforms import NB, OTHER, SLUG, TWO, ZERO, table
 from classroom.test_platforms import overview as all_lines
@@ -18,8 +18,10 @@ from classroom.test_students import put, zipped
 from labtools import ROOT, notebook
 
 from dsviz.commands import _grade_class
+from dsviz.commands._working_copy import MANIFEST
 from dsviz.commands.cli import main
 from dsviz.grading.lab import lab_named
+from dsviz.grading.submission import read_submission
 
 pytestmark = pytest.mark.guard
 
@@ -214,26 +216,10 @@ def test_a_grade_that_was_raised_by_hand_survives_a_late_student(
     saved("roster.csv", platform.rows if is_exported_again else canvas((HEADING, "20.00", "")))
     status, said = grade({f"in/{EMI}": TWO}, *WEEK)
     assert (status, f"import: graded/{SECOND_IMPORT}" in said) == (0, True)
-    assert ("Lind, Jonas (4102) keeps 12.00 instead of 0" in said) == is_exported_again
+    assert ("Lind, Jonas (4102) keeps 12 instead of 0" in said) == is_exported_again
     platform.upload(SECOND_IMPORT)
     assert platform.grades == ["4", "12.00", "4", ""]
-    if is_exported_again:  # then even the first file undoes nothing
-        platform.upload()
-        assert platform.grades == ["4", "12", "4", ""]
-
-
-def test_only_overwrite_replaces_a_grade_that_was_set_by_hand(grade, platform):
-    platform.rows[2][-1] = "12.00"
-    platform.export()
-    said = grade({f"in/{MIRA}": TWO}, *WEEK, "--column", "Lab 3")[1]
-    assert "no new grade to import" in said
-    grade({}, "in")
-    assert overview()[1:] == [["okaformira_4101", "6"]]
-    assert 'aria-label="6 points: 1"' in Path("graded/lecture.html").read_text("utf-8")
-    grade({}, *WEEK, "--column", "Lab 3", "--overwrite")
-    assert overview()[1:] == [["okaformira_4101", "2"]]
-    platform.upload()
-    assert platform.grades == ["4", "", "", ""]
+    assert Path("graded", IMPORT).exists() != is_exported_again  # it could undo that grade
 
 
 def test_a_resubmission_replaces_the_grade_that_this_folder_gave(grade, platform):
@@ -245,9 +231,8 @@ def test_a_resubmission_replaces_the_grade_that_this_folder_gave(grade, platform
         True,
         True,
     )
-    for name in (SECOND_IMPORT, IMPORT):
-        platform.upload(name)
-        assert platform.grades == ["4", "0", "", ""]
+    platform.upload(SECOND_IMPORT)
+    assert platform.grades == ["4", "0", "", ""]
     assert overview()[1:] == [["lindjonas_4102", "0"], ["okaformira_4101", "2"]]
     assert len(list(Path("graded/feedback").iterdir())) == 3
 
@@ -277,12 +262,8 @@ def test_a_grade_that_is_changed_on_the_platform_later_reaches_the_tables(grade,
 
 
 @pytest.mark.usefixtures("platform")
-def test_a_file_to_import_stays_until_one_for_the_same_students_replaces_it(grade):
-    grade({f"in/{MIRA}": ZERO}, *WEEK)
-    assert f"1 grade of an earlier run, in {IMPORT}" in grade({}, *WEEK)[1]
+def test_a_file_to_import_is_written_again_if_it_is_missing(grade):
     grade({f"in/{MIRA}": TWO, f"in/{JONAS}": TWO}, *WEEK)
-    assert [path.name for path in Path("graded").glob("canvas*.csv")] == [IMPORT]
-    assert [row[-1] for row in table(f"graded/{IMPORT}")[2:]] == ["4", "4"]
     Path(f"graded/{IMPORT}").unlink()
     grade({}, *WEEK)
     assert students_in(IMPORT) == ["4102", "4101"]
@@ -359,7 +340,8 @@ def test_an_interrupted_run_keeps_its_results_and_the_next_one_goes_on(grade, mo
     with monkeypatch.context() as patch:
         patch.setattr(_grade_class, "run", interrupted)
         assert grade({f"in/ada/{NB}": TWO, f"in/ben/{NB}": ZERO}, "in")[0] == 130
-    assert "Grading 1 notebook " in grade({})[1]
+    count = Remembering.count
+    assert (grade({})[0], Remembering.count) == (0, count + 1)
     assert overview()[1:] == [["ada", "2"], ["ben", "0"]]
 
 
@@ -437,19 +419,35 @@ def without_bubblewrap(*words):
         "in",
         "in --questions",
         "in --quick",
+        "in/ada.ipynb",
+        "in/copy/ada.ipynb",
         "in/ada.ipynb --secret mine",
         "in --gradescope results.json --secret mine",
     ],
 )
 def test_other_peoples_code_runs_only_in_the_full_sandbox(words):
     put(Path(), {"in/ada.ipynb": ZERO, "mine": "x" * 20})
+    if "copy" in words:  # a student has handed in their whole copy of the course
+        put(Path("in/copy"), {"ada.ipynb": ZERO, MANIFEST: "{}"})
     before, refused = snapshot(), without_bubblewrap(*words.split())
     assert (refused.returncode, "bubblewrap" in refused.stderr) == (2, True)
     assert snapshot() == before
     assert without_bubblewrap(*words.split(), "--no-sandbox").returncode == 0
 
 
-@pytest.mark.parametrize("words", ["in/ada.ipynb", "in --gradescope results.json"])
+@pytest.mark.parametrize("words", ["mine/labs/ada.ipynb", "in --gradescope results.json"])
 def test_a_learner_and_gradescope_need_no_sandbox_without_a_secret(words):
-    put(Path(), {"in/ada.ipynb": ZERO})
+    put(Path(), {"in/ada.ipynb": ZERO, "mine/labs/ada.ipynb": ZERO, f"mine/{MANIFEST}": "{}"})
     assert without_bubblewrap(*words.split()).returncode == 0
+
+
+def test_gradescope_gets_the_points_for_finished_steps_in_their_own_entry(grade):
+    cells = read_submission(ROOT / "solutions" / FIRST / f"{FIRST}.ipynb").cells
+    unsynced = {id: text.replace("self.disk.sync()", "pass") for id, text in cells.items()}
+    files = {"a.ipynb": json.dumps(notebook(FIRST, unsynced))}
+    assert grade(files, "a.ipynb", "--gradescope", "results.json")[0] == 0
+    results = json.loads(Path("results.json").read_bytes())
+    *checks, steps = results["tests"][1:]
+    assert (steps["name"], steps["score"] > 0) == ("Finished steps", True)
+    assert sum(one["score"] for one in (*checks, steps)) == results["score"]
+    assert checks[0]["score"] < checks[0]["max_score"]

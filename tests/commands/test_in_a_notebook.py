@@ -8,6 +8,7 @@ from labtools import ROOT
 from nbclient import NotebookClient
 
 from dsviz import open_lab
+from dsviz.commands._working_copy import MANIFEST
 
 LAB = "00-your-first-node"
 TEMPLATE = ROOT / "dsviz/authoring/templates/lab.ipynb.txt"
@@ -26,6 +27,7 @@ def test_every_lab_has_the_button(path):
 def test_the_command_grades_the_saved_notebook_and_leaves_the_kernel_as_it_was(tmp_path):
     folder = tmp_path / "my course"
     folder.mkdir()
+    (folder / MANIFEST).write_text("{}")  # a learner's copy needs no sandbox
     saved = nbformat.read(ROOT / "solutions" / LAB / f"{LAB}.ipynb", as_version=4)
     command = f"%run -m dsviz grade {LAB}.ipynb"  # as in released notebooks
     assert repr(open_lab(LAB).submit()).endswith(command)

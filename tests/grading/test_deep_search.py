@@ -111,7 +111,7 @@ def test_a_worker_grades_thoroughly():
 
 
 def test_the_result_of_a_thorough_grade_says_so(capsys):
-    assert main(["grade", str(NOTEBOOK), "--thorough", "--json"]) == 0
+    assert main(["grade", str(NOTEBOOK), "--thorough", "--json", "--no-sandbox"]) == 0
     result = json.loads(capsys.readouterr().out)
     runs = sum(one.runs * (3 if one.is_extreme else 6) for one in lab_named(SLUG)._searches)
     assert (result["points"], result["thorough"]) == (10, True)

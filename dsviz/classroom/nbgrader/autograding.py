@@ -56,8 +56,7 @@ from dsviz.classroom.nbgrader.export import FinalGrades
 from dsviz.classroom.nbgrader.gradebook import STAMP
 from dsviz.classroom.nbgrader.handed_in import by_names_of_labs, rebuilt
 from dsviz.classroom.output.folder import Record
-from dsviz.classroom.record.standings import Scored, Standing, State
-from dsviz.classroom.reports.attention import about_the_record
+from dsviz.classroom.record.scoring import Scored, Standing, State
 from dsviz.classroom.reports.views import Pages
 from dsviz.classroom.workers.grading import Grader
 from dsviz.classroom.workers.many import Row
@@ -103,7 +102,7 @@ class JudgeExecute(NbGraderPreprocessor):
             self.log.warning("%s: %s.", student, scored.late_note)
         if standing.state == State.REVIEW:
             self.log.warning("Review %s's grade for %s by hand. %s.", student, lab, standing.reason)
-        elif standing.decision:
+        elif standing.is_by_hand:
             self.log.warning("%s keeps the points that you set by hand for %s.", student, lab)
         cells = _graded_cells(nb, exporter.record.course.lab(lab))
         fill_cells(nb, cells, standing, scored, exporter.pages)
@@ -129,7 +128,7 @@ class SubmissionExporter(NotebookExporter):
                 self._grade(judge)
         self.pages = Pages(self.record.store, self.record.policy())
         for problem in (
-            *about_the_record(self.record),
+            *self.record.trouble(),
             *self.record.standings().deadlines.mistakes,
         ):
             self.log.warning("%s", problem)
@@ -177,7 +176,7 @@ class SubmissionExporter(NotebookExporter):
         record.grade(
             chosen, Grader(secret, judge.thorough, not judge.no_sandbox, regrade), _run, labs
         )
-        record.decide()
+        record.remember_times()
         self._standings = standings_by_account(record, students, labs)
         for (student, lab), now in self._standings.items():
             if (old := before[student, lab].points) not in (None, now.points):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from datetime import UTC
@@ -11,6 +12,8 @@ from typing import Any
 from nbgrader.api import Gradebook
 from nbgrader.plugins import LateSubmissionPlugin
 from nbgrader.preprocessors import AssignLatePenalties
+from traitlets import TraitError
+from traitlets.config.loader import PyFileConfigLoader
 
 from dsviz.classroom.nbgrader.gradebook import Places, read_gradebook
 from dsviz.classroom.nbgrader.handout import course_of
@@ -20,10 +23,11 @@ from dsviz.classroom.platforms.identities import SUBMITTED, account_of
 from dsviz.classroom.platforms.stated_times import in_timestamp_file
 from dsviz.classroom.platforms.submitters import Person, Submitter
 from dsviz.classroom.record.facts import id_of
-from dsviz.classroom.record.standings import Standing
+from dsviz.classroom.record.scoring import Standing
 from dsviz.classroom.submissions.collecting import Collector, Download, HandIn, known_notebooks
 from dsviz.classroom.submissions.folders import notebooks_in
 from dsviz.classroom.submissions.layout import entry_of, without_our_own
+from dsviz.errors import DsvizError
 
 FOLDER = "graded"
 
@@ -52,6 +56,19 @@ def sync_gradebook(record: Record, places: Places) -> None:
     read_gradebook(record, places)
 
 
+def use_configured_plugin(record: Record, path: Path) -> None:
+    """Apply the late plugin of an ``nbgrader_config.py``, as nbgrader's own commands do."""
+    home = path.resolve().parent
+    sys.path.insert(0, str(home))  # where the course has its own plugin
+    try:
+        config = PyFileConfigLoader(path.name, path=str(home)).load_config()
+        _use_late_plugin(record, Places.in_course(home), config)
+    except (ImportError, SyntaxError, TraitError) as error:
+        raise DsvizError(f"the late plugin in {path} cannot be loaded: {error}") from None
+    finally:
+        sys.path.remove(str(home))
+
+
 def _use_late_plugin(record: Record, places: Places, config: Any) -> None:
     rule = AssignLatePenalties(config=config).plugin_class(config=config)
     if type(rule) is LateSubmissionPlugin and rule.penalty_method == "none":
@@ -60,6 +77,11 @@ def _use_late_plugin(record: Record, places: Places, config: Any) -> None:
     if term and term.due and term.percent_per_day is not None:
         raise term.mistake("nbgrader_config.py has a late rule too; keep one", "late")
     record.plugin = rule.late_submission_penalty
+    if (
+        places == Places.in_course(record.home.resolve())
+        and not (record.home / "gradebook.db").exists()
+    ):
+        return  # opening it would create it
     with Gradebook(places.url) as book:
         dated = (one for one in book.assignments if one.duedate)
         record.other_due = {one.name: one.duedate.replace(tzinfo=UTC) for one in dated}

@@ -10,8 +10,9 @@ from nbgrader.api import Gradebook
 
 from dsviz.classroom.nbgrader.gradebook import ATTEMPT, NEEDS_REVIEW, STAMP
 from dsviz.classroom.platforms.gradescope import checks_as_text
-from dsviz.classroom.record.facts import Action, digest
-from dsviz.classroom.record.standings import Scored, Standing
+from dsviz.classroom.record.decisions import AdjustPoints
+from dsviz.classroom.record.facts import digest
+from dsviz.classroom.record.scoring import Scored, Standing
 from dsviz.classroom.reports.views import Pages, version_of
 from dsviz.classroom.workers.feedback import framed
 from dsviz.grading.lab import rounded
@@ -33,7 +34,7 @@ def metadata_for(standing: Standing, scored: Scored) -> dict[str, Any]:
 
 
 def _points_set_by_hand(standing: Standing) -> float | None:
-    is_set = standing.decision is not None and standing.decision.action == Action.POINTS
+    is_set = standing.is_by_hand and not isinstance(standing.decision, AdjustPoints)
     return standing.points if is_set else None
 
 

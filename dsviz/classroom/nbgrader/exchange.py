@@ -15,6 +15,7 @@ from dsviz.classroom.course.folder import CourseError
 from dsviz.classroom.nbgrader.connection import collect, collect_submitted, opened_record, places_of
 from dsviz.classroom.platforms.packed import files_below
 from dsviz.classroom.platforms.stated_times import stated
+from dsviz.classroom.record import term_ids
 from dsviz.classroom.record.facts import Source
 from dsviz.classroom.submissions.collecting import HandIn
 from dsviz.classroom.submissions.notebooks import arrival
@@ -40,19 +41,20 @@ class Collect(ExchangeCollect):  # type: ignore[misc]
         """Copy the newest submissions into ``submitted/``, and record them all."""
         lab, inbound = self.coursedir.assignment_id, Path(self.inbound_path)
         submitted = places_of(self.coursedir).submitted
-        hand_ins = self._hand_ins(inbound, lab)
-        self.src_records = [
-            one for one in self.src_records if inbound / one["filename"] in hand_ins
-        ]
         self.update = True
         try:
             with opened_record(self.coursedir, self.config) as record:
+                since = term_ids.began(record.facts)
+                hand_ins = self._hand_ins(inbound, lab, since)
+                self.src_records = [
+                    one for one in self.src_records if inbound / one["filename"] in hand_ins
+                ]
                 students = {one.student for one in hand_ins.values()}
                 replaced = (submitted / student / lab for student in sorted(students))
                 collect_submitted(record, submitted, filter(Path.is_dir, replaced))
                 self._copy_each()
                 # Looking again after the copy leaves no moment in which a change goes unnoticed.
-                collect(record, inbound, self._hand_ins(inbound, lab))
+                collect(record, inbound, self._hand_ins(inbound, lab, since))
         except (DsvizError, CourseError) as error:
             self.fail(f"Nothing was collected: {error}")
         self.log.info("Every submission is an attempt: %d in all.", len(hand_ins))
@@ -75,7 +77,8 @@ class Collect(ExchangeCollect):  # type: ignore[misc]
                 link.unlink()
             super().do_copy(str(own), dest, log)
 
-    def _hand_ins(self, inbound: Path, lab: str) -> dict[Path, HandIn]:
+    def _hand_ins(self, inbound: Path, lab: str, since: float) -> dict[Path, HandIn]:
+        """Return the submissions of the term that began at `since`."""
         hand_ins = {}
         for folder in sorted(inbound.glob(f"{self.coursedir.student_id or '*'}+{lab}+*")):
             student, _, rest = folder.name.partition(f"+{lab}+")
@@ -86,6 +89,8 @@ class Collect(ExchangeCollect):  # type: ignore[misc]
                 changed = max(map(arrival, (folder, *files_below(folder))))
             except OSError as error:
                 self.log.error("Skipping %s, which cannot be read: %s.", folder, error.strerror)
+                continue
+            if changed < since:
                 continue
             text = rest.rpartition("+")[0] or rest  # without nbgrader's random suffix
             time = stated(text, Source.EXCHANGE, "the name of its folder in the exchange")

@@ -21,9 +21,8 @@ from dsviz.classroom.nbgrader.connection import (
 from dsviz.classroom.nbgrader.copies import in_utc
 from dsviz.classroom.output.folder import Record
 from dsviz.classroom.platforms.spreadsheet import as_text
-from dsviz.classroom.record.facts import Action
-from dsviz.classroom.record.standings import WAITING, Standing, State
-from dsviz.classroom.reports.attention import about_the_record
+from dsviz.classroom.record.decisions import AdjustPoints
+from dsviz.classroom.record.scoring import WAITING, Standing, State
 from dsviz.errors import DsvizError
 
 # nbgrader's own. Its exporter cannot leave a score out, and does not quote a comma in a name.
@@ -50,7 +49,7 @@ class FinalGrades(ExportPlugin):  # type: ignore[misc]
         try:
             with opened_record(coursedir, self.config) as record:
                 collect_submitted(record, root, folders)
-                record.decide()
+                record.remember_times()
                 standings = standings_by_account(record, chosen, [one.name for one in labs])
                 rows = [
                     _row(record, lab, students[id], standings.get((id, lab.name)))
@@ -62,7 +61,7 @@ class FinalGrades(ExportPlugin):  # type: ignore[misc]
             self.parent.fail("Nothing was exported: %s", error)
         except OSError as error:
             self.parent.fail("Could not write %s: %s.", error.filename or path, error.strerror)
-        problems = about_the_record(record)
+        problems = record.trouble()
         problems += filter(None, (_why_open(id, one) for (id, _), one in standings.items()))
         for mistake in record.standings().deadlines.mistakes:
             self.log.warning("%s.", mistake)
@@ -116,8 +115,8 @@ def _row(record: Record, lab: Any, student: Any, standing: Standing | None) -> l
         scores = (None, None, None)
     elif standing and standing.points is not None:
         penalty = counts.penalty if counts else 0
-        if standing.decision:
-            is_adjusted = standing.decision.action == Action.ADJUST and counts is not None
+        if standing.is_by_hand:
+            is_adjusted = isinstance(standing.decision, AdjustPoints)
             penalty = counts.full_penalty if counts and is_adjusted and standing.points else 0
         scores = tuple(
             round(float(one), 2) for one in (standing.points + penalty, penalty, standing.points)

@@ -1,7 +1,7 @@
 """Reads as facts what an instructor has entered into nbgrader's gradebook.
 
 The gradebook keeps only its current state. So each change is recorded when a command first sees it,
-together with which copy of the gradebook it was in: a TA's copy lacks what the instructor's has.
+by comparing the gradebook with what was last read in the same copy of it.
 """
 
 from __future__ import annotations
@@ -17,18 +17,18 @@ from typing import Any, NamedTuple
 from nbgrader.api import Grade, Gradebook, MissingEntry, SubmittedAssignment
 
 from dsviz.classroom.course.edits import graded_cells
+from dsviz.classroom.nbgrader.last_read import last_read, note_read
 from dsviz.classroom.output.folder import Record
 from dsviz.classroom.platforms.identities import account_of
-from dsviz.classroom.record.facts import (
+from dsviz.classroom.record.decisions import (
     NBGRADER,
-    Action,
+    Accept,
+    AdjustPoints,
     Decision,
-    Extension,
-    Identity,
-    digest,
-    id_of,
+    Withdraw,
+    in_force,
 )
-from dsviz.classroom.record.rulings import in_force
+from dsviz.classroom.record.facts import Extension, Fact, Identity, digest, id_of
 from dsviz.grading.lab import Lab, rounded
 
 # In the metadata of a graded copy:
@@ -61,7 +61,7 @@ class Places(NamedTuple):
 
     @property
     def origin(self) -> str:
-        """What tells this gradebook from a copy of it."""
+        """What tells this gradebook from a copy of it, or from itself in a renamed folder."""
         path = Path(self.url.removeprefix("sqlite:///"))
         return (
             digest(str(path.resolve()), path.stat().st_ino) if path.is_file() else digest(self.url)
@@ -73,8 +73,16 @@ def read_gradebook(record: Record, places: Places) -> None:
     with Gradebook(places.url) as book:
         for student in book.students:
             record.add(account_of(student.id), _identity(student))
-        record.add(*_extensions(book, record, places.origin))
-        record.add(*_manual_scores(book, record, places.origin))
+        noted = last_read(book)
+        # Version 4 has told the copies apart only by their origin.
+        known: dict[str, Any] = {**record.facts.extensions, **record.facts.decisions}
+        own = noted | {id for id in known if getattr(known[id], "origin", "") == places.origin}
+        new: list[Fact] = [
+            *_extensions(book, record, places, own),
+            *_manual_scores(book, record, places, own),
+        ]
+        record.add(*new)
+        note_read(book, {*own, *map(id_of, new)} - noted)
         record.add(*_cleared_flags(book, record, places))
 
 
@@ -92,23 +100,25 @@ def _who(record: Record, student: str) -> str:
     return id_of(account)
 
 
-def _extensions(book: Gradebook, record: Record, origin: str) -> list[Extension]:
-    own = (one for one in record.facts.extensions.values() if one.origin == origin)
+def _extensions(book: Gradebook, record: Record, places: Places, read: set[str]) -> list[Extension]:
+    own = (one for id, one in record.facts.extensions.items() if id in read)
     known = {(one.who, one.lab): one.seconds for one in sorted(own, key=lambda one: one.time)}
     current: dict[tuple[str, str], float] = dict.fromkeys(known, 0)
     for one in book.db.query(SubmittedAssignment).filter(SubmittedAssignment.extension.isnot(None)):
         current[_who(record, one.student.id), one.name] = one.extension.total_seconds()
     return [
-        Extension(*pair, NBGRADER, seconds=seconds, origin=origin, time=time.time())
+        Extension(*pair, NBGRADER, seconds=seconds, origin=places.origin, time=time.time())
         for pair, seconds in current.items()
         if seconds != known.get(pair, 0)
     ]
 
 
-def _manual_scores(book: Gradebook, record: Record, origin: str) -> list[Decision]:
-    earlier: dict[tuple[str, str], dict[str, Decision]] = defaultdict(dict)
+def _manual_scores(
+    book: Gradebook, record: Record, places: Places, read: set[str]
+) -> list[Decision]:
+    earlier: dict[tuple[str, str], dict[str, AdjustPoints | Withdraw]] = defaultdict(dict)
     for id, decision in sorted(record.facts.decisions.items(), key=lambda item: item[1].time):
-        if decision.source == NBGRADER and decision.action in (Action.ADJUST, Action.WITHDRAW):
+        if decision.source == NBGRADER and isinstance(decision, AdjustPoints | Withdraw):
             earlier[decision.who, decision.lab][id] = decision
     current: dict[tuple[str, str], tuple[float, tuple[str, ...]]] = dict.fromkeys(
         earlier, _NO_SCORES
@@ -116,14 +126,17 @@ def _manual_scores(book: Gradebook, record: Record, origin: str) -> list[Decisio
     by_hand = book.db.query(Grade).filter(
         Grade.manual_score.isnot(None) | (Grade.extra_credit != 0)
     )
+    accounts: dict[tuple[str, str], str] = {}
     for notebook in {grade.notebook for grade in by_hand}:
         if lab := record.lab(notebook.assignment.name):
-            current[_who(record, notebook.student.id), lab.slug] = _scores(notebook, lab)
+            pair = _who(record, notebook.student.id), lab.slug
+            current[pair] = _scores(notebook, lab)
+            accounts[pair] = notebook.student.id
 
-    active, new = in_force(record.facts.decisions), []
+    active, new = in_force(record.facts.decisions), list[Decision]()
     for (who, slug), scores in current.items():
         decisions = earlier[who, slug]
-        own = [(one.points, one.parts) for one in decisions.values() if one.origin == origin]
+        own = [(one.points, one.parts) for id, one in decisions.items() if id in read]
         lab = record.lab(slug)
         if lab is None or scores == (own[-1] if own else _NO_SCORES):
             continue
@@ -131,9 +144,12 @@ def _manual_scores(book: Gradebook, record: Record, origin: str) -> list[Decisio
         before = own[-1] if own else scores
         same = [id for id, one in decisions.items() if (one.points, one.parts) == before]
         was_withdrawn = not own and bool(same) and active.keys().isdisjoint(same)
-        action = Action.WITHDRAW if scores == _NO_SCORES or was_withdrawn else Action.ADJUST
-        decision = Decision(action, time.time(), who, slug, NBGRADER, origin, out_of=lab.worth)
-        new.append(replace(decision, points=scores[0], parts=scores[1], replaces=tuple(same)))
+        about = time.time(), who, slug, NBGRADER, tuple(same), "", scores[0], lab.worth, scores[1]
+        if scores == _NO_SCORES or was_withdrawn:
+            new.append(Withdraw(*about, places.origin))
+        else:
+            work = places.graded_copy(accounts[who, slug], slug)["metadata"].get(ATTEMPT, "")
+            new.append(AdjustPoints(*about, places.origin, work))
     return new
 
 
@@ -154,7 +170,7 @@ def cells_of(notebook: Any, lab: Lab) -> dict[str, str]:
 def _cleared_flags(book: Gradebook, record: Record, places: Places) -> list[Decision]:
     """Clearing the flag that a review has set accepts the attempt that the formgrader shows."""
     return [
-        Decision(Action.ACCEPT, time.time(), _who(record, student), lab, NBGRADER, target=work)
+        Accept(time.time(), _who(record, student), lab, NBGRADER, target=work)
         for student, lab, work in _flagged_by_us(book, record, places)
         if not is_flagged(book, student, lab)
     ]

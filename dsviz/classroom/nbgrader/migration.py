@@ -24,16 +24,8 @@ from dsviz.classroom.output.migration import LATE_NOTE
 from dsviz.classroom.platforms.identities import SUBMITTED, account_of
 from dsviz.classroom.platforms.packed import content_at
 from dsviz.classroom.platforms.submitters import submitter_named
-from dsviz.classroom.record.facts import (
-    NBGRADER,
-    Action,
-    Attempt,
-    Decision,
-    Migration,
-    Result,
-    Source,
-    digest,
-)
+from dsviz.classroom.record.decisions import NBGRADER, Accept
+from dsviz.classroom.record.facts import Attempt, Migration, Result, Source, digest
 from dsviz.classroom.record.policy import definition_of
 from dsviz.classroom.record.store import Additions
 from dsviz.classroom.submissions.folders import notebooks_in
@@ -99,7 +91,7 @@ def _facts(submission: Any, copy: Mapping[str, Any], lab: Lab, places: Places) -
     )
     was_flagged = bool(copy["metadata"].get(NEEDS_REVIEW))
     if was_flagged and not notebook.flagged:
-        new.add(Decision(Action.ACCEPT, 0, who, lab.slug, NBGRADER, target=work))
+        new.add(Accept(0, who, lab.slug, NBGRADER, target=work))
     scores = {one.name: one.auto_score or 0 for one in notebook.grades}
     points, most = rounded(sum(scores.values())), rounded(notebook.max_score)
     html = _page_in(copy)

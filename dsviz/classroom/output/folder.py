@@ -2,57 +2,55 @@
 
 from __future__ import annotations
 
+import errno
 import json
+import secrets
 import shutil
 import sys
 import time
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cache
 from pathlib import Path
 from typing import Any
 
-from filelock import FileLock, Timeout
+from filelock import BaseFileLock, FileLock, Timeout
 
 from dsviz._files import private_folder, write_atomically
 from dsviz.classroom.course.folder import Course, CourseError
 from dsviz.classroom.output.migration import OLD_FOLDERS, OldFolder
-from dsviz.classroom.record import erasing, exports
-from dsviz.classroom.record.deadlines import Pair
-from dsviz.classroom.record.exports import Comparison, Status
-from dsviz.classroom.record.facts import ROSTER, Action, Decision, Fact, Facts, SuppliedTime
+from dsviz.classroom.platforms.gradebook import Gradebook
+from dsviz.classroom.record import erasing, term_ids
+from dsviz.classroom.record.comparison import Status
+from dsviz.classroom.record.decisions import accepted_losses
+from dsviz.classroom.record.exports import new_exports, waiting_files
+from dsviz.classroom.record.facts import Fact, Facts, SuppliedTime, TermId
 from dsviz.classroom.record.policy import Plugin, Policy, definition_of
-from dsviz.classroom.record.rulings import in_force
-from dsviz.classroom.record.standings import Standing, Standings, standings_of
-from dsviz.classroom.record.store import FOLDER, Additions, Store, blobs_of
+from dsviz.classroom.record.readings import read_roster
+from dsviz.classroom.record.scoring import Scores, Standing, scores_of
+from dsviz.classroom.record.standings import Standings, with_the_platform
+from dsviz.classroom.record.store import FOLDER, Store, later_release
 from dsviz.classroom.reports import deliveries
+from dsviz.classroom.reports.attention import about_the_record
 from dsviz.classroom.reports.derived import Derived
+from dsviz.classroom.reports.grade_changes import changes
+from dsviz.classroom.reports.import_files import import_file
 from dsviz.classroom.reports.report import write_reports
 from dsviz.classroom.reports.tables import write_tables
 from dsviz.classroom.reports.views import Pages, distinct_attempts
+from dsviz.classroom.reports.written import Written
 from dsviz.classroom.workers.grading import Grader, Runner, grade_all, pending
 from dsviz.errors import DsvizError
 from dsviz.grading.lab import Lab, lab_named, lab_names
 
-MARKER, VERSION = "record.json", 4
+MARKER, VERSION = "record.json", 5
 PREVIEW = "preview"
 _OLD_VERSION = 1  # which versions 1 to 3 all state
+_WITH_FACTS = (4, VERSION)
 _OLD_HASHES = ".written.json"
 _REPLACED_FILES = ("grades.csv", "marks.csv")
-_SHOWN = "cache/shown.json"
-
-
-@dataclass
-class Written:
-    """What a command has written. `changes` are the grades that were different before."""
-
-    comparisons: list[Comparison] = field(default_factory=list)
-    zips: list[str] = field(default_factory=list)
-    restored: list[str] = field(default_factory=list)  # files to import, of other commands
-    changes: list[tuple[Standing, float]] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)
+_NOT_SCORED = ("exports", "deliveries", "snapshots", "terms")  # kinds of fact
 
 
 def is_record(folder: Path) -> bool:
@@ -70,6 +68,23 @@ def create_folder(folder: Path, adopt: bool = False) -> None:
     private_folder(folder, adopt=adopt or is_new or is_record(folder))
 
 
+def _locked(folder: Path) -> BaseFileLock:
+    lock = FileLock(folder / ".lock")
+    try:
+        lock.acquire(timeout=0)
+    except Timeout:
+        print(f"Waiting for another command that uses {folder}.", file=sys.stderr, flush=True)
+        lock.acquire()
+    except OSError as error:
+        if error.errno not in (errno.ENOLCK, errno.EOPNOTSUPP):
+            raise
+        raise DsvizError(
+            f"{folder} is on a file system without locks, as some network drives are; move the "
+            "course folder to a local disk"
+        ) from None
+    return lock
+
+
 class Record:
     """The record in a folder. Nothing is written outside of `opened`.
 
@@ -84,9 +99,12 @@ class Record:
         self.plugin: Plugin | None = base.plugin if base else None
         self.other_due: Mapping[str, datetime] = base.other_due if base else {}
         self.lab = cache(self._lab)
-        self._old = self._old_folder(folder)
+        self._old = self.old_folder(folder)
         self.store: Store = Store(folder, base.store if base else None)
-        self._standings: tuple[int, Standings] | None = None
+        self.is_same_term = False  # whatever its dates say
+        self.term: TermId | None = None  # of a record that is begun
+        self._scores: tuple[dict[str, int], Scores] | None = None
+        self._standings: tuple[dict[str, int], Standings] | None = None
 
     @property
     def facts(self) -> Facts:
@@ -101,15 +119,16 @@ class Record:
             self.problems.append(f"The grades of {slug} stay as they are, because of {error}.")
             return None
 
-    def _old_folder(self, folder: Path) -> OldFolder | None:
+    def old_folder(self, folder: Path) -> OldFolder | None:
+        """Return the facts of a folder that has none yet, because an earlier release wrote it."""
         try:
             saved = (
                 json.loads((folder / MARKER).read_bytes()) if (folder / MARKER).exists() else None
             )
             version = saved["version"] if saved is not None else _OLD_VERSION
-            if version not in (_OLD_VERSION, VERSION):
-                raise DsvizError(f"{folder} was written by a later release; upgrade dsviz")
-            if version == VERSION or not (saved or any(folder.glob("results/*.json"))):
+            if version not in (_OLD_VERSION, *_WITH_FACTS):
+                raise later_release(folder)
+            if version in _WITH_FACTS or not (saved or any(folder.glob("results/*.json"))):
                 return None
             return OldFolder(folder, saved, self.home, self.lab)
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
@@ -124,17 +143,12 @@ class Record:
     def opened(self) -> Iterator[None]:
         """Create the folder, and keep other commands out of it until the block ends."""
         create_folder(self.folder, adopt=self._old is not None)
-        lock = FileLock(self.folder / ".lock")
-        try:
-            lock.acquire(timeout=0)
-        except Timeout:
-            print(
-                f"Waiting for another command that uses {self.folder}.", file=sys.stderr, flush=True
-            )
-            lock.acquire()
+        lock = _locked(self.folder)
         try:
             self.store.refresh()
+            self.require_same_term()
             self._migrate()
+            self._note_the_term()
             yield
         finally:
             lock.release()
@@ -162,66 +176,84 @@ class Record:
             with suppress(OSError):
                 (self.folder / name).rmdir()
 
-    def merge(self, folder: Path, grader: Grader) -> str:
-        """Add the facts of another copy, which is not changed, and say what came of it."""
-        other, old = Store(folder), self._old_folder(folder)
-        new = old.new if old else Additions()
-        new.facts |= other.facts
-        secrets = {"", grader.tag, *(one.secret for one in self.facts.results.values())}
-        foreign = [id for id, one in new.facts.results.items() if one.secret not in secrets]
-        for id in foreign:
-            del new.facts.results[id]
-        for id in blobs_of(new.facts):  # one at a time, because together they may not fit in memory
-            if not self.store.has_blob(id) and (packed := other.packed_blob(id)):
-                self.store.add_all(Additions(blobs={id: packed}))
-        added = len(_pieces_of_work(new.facts) - _pieces_of_work(self.facts))
-        self.store.add_all(new)
-        self.store.damaged.update(other.damaged)
-        said = f"Merged {folder}, with {added} new attempt{'' if added == 1 else 's'}."
-        if foreign:
-            said += " It was graded with another secret, so its attempts are graded again."
-        return said
+    def _note_the_term(self) -> None:
+        """Give a new record its id, and keep its first due date."""
+        if self.term:
+            self.add(self.term)
+        term = term_ids.current(self.facts)
+        is_undated = term is not None and bool(self.first_due) and not term.first_due
+        is_movable = self.is_same_term or not (self.facts.attempts or self.facts.cells)
+        if term is None or is_undated or (is_movable and term.first_due != self.first_due):
+            now = max(time.time(), term.time + 1 if term else 0)
+            self.add(TermId(term.id if term else secrets.token_hex(8), now, self.first_due))
+
+    @property
+    def first_due(self) -> str:
+        """The date on which the course's first lab is due, or ""."""
+        return self.course.term.first_due if self.course and self.course.term else ""
+
+    def require_same_term(self) -> None:
+        """Raise DsvizError if the course's dates are those of another term than the record's."""
+        if not self.is_same_term and term_ids.has_moved(self.facts, self.first_due):
+            raise DsvizError(
+                f"the first due date is now {self.first_due}, more than {term_ids.MOST_DAYS} days "
+                f"from the term in {self.folder}. To begin a new term, run `python -m dsviz "
+                "new-term`. If it is still the same one, run `python -m dsviz grade --same-term`"
+            )
 
     def purge(self) -> int:
         """Delete what is known of erased students. Returns how many attempts that were."""
-        before = len(self.facts.identities)
-        count = erasing.purge(self.store)
-        if len(self.facts.identities) < before:
-            self._standings = None
-            shutil.rmtree(self.folder / PREVIEW, ignore_errors=True)
-            names = {name for name, _, _ in distinct_attempts(self.standings())}
-            for path in self.folder.glob("questions/**/*.*"):
-                if path.stem not in names:
-                    path.unlink()
-        return count
+        if not (erased := erasing.erased_students(self.facts)):
+            return 0
+        # A command that was killed has left its unfinished files.
+        for path in self.folder.rglob(".*.new"):
+            path.unlink()
+        shutil.rmtree(self.folder / PREVIEW, ignore_errors=True)
+        before = len(self.facts.attempts)
+        self.store.keep_only(erasing.without(self.facts, erased))
+        self._scores = self._standings = None
+        names = {name for name, _, _ in distinct_attempts(self.standings())}
+        for path in self.folder.glob("questions/**/*.*"):
+            if path.stem not in names:
+                path.unlink()
+        return before - len(self.facts.attempts)
 
     def policy(self) -> Policy:
         """Return the course's rules, with every lab that a fact is about."""
         facts = self.facts
         about: list[Any] = [*facts.attempts.values(), *facts.decisions.values()]
+        about += facts.sheets.values()
         labs = filter(None, map(self.lab, sorted({one.lab for one in about})))
         term = self.course.term if self.course else None
         return Policy(
             {lab.slug: definition_of(lab) for lab in labs}, term, self.plugin, self.other_due
         )
 
+    @property
+    def damaged_ids(self) -> set[str]:
+        """The facts that cannot be read, unless their loss has been accepted."""
+        return self.store.damaged_ids - accepted_losses(self.facts.decisions)
+
+    def trouble(self) -> list[str]:
+        """Return a line for each damaged file, and for each lab that cannot be graded."""
+        return about_the_record(self.store, self.damaged_ids, self.problems)
+
     def standings(self) -> Standings:
         """Return the standings, which are computed again only if a fact has been added."""
-        count = sum(map(len, vars(self.facts).values()))
-        if self._standings is None or self._standings[0] != count:
-            self._standings = count, standings_of(self.facts, self.policy())
+        facts = self.facts
+        counts = {name: len(own) for name, own in vars(facts).items()}
+        if self._standings is None or self._standings[0] != counts:
+            for_scores = counts | dict.fromkeys(_NOT_SCORED, 0)
+            if self._scores is None or self._scores[0] != for_scores:
+                self._scores = for_scores, scores_of(facts, self.policy())
+            made = with_the_platform(self._scores[1], facts, self.policy(), self.damaged_ids)
+            self._standings = counts, made
         return self._standings[1]
 
     def add(self, *facts: Fact) -> None:
         """Store facts."""
         for fact in facts:
             self.store.add(fact)
-
-    def _note(self, *facts: Fact) -> None:
-        """Store facts that change no standing, so that those need not be computed again."""
-        standings = self.standings()
-        self.add(*facts)
-        self._standings = sum(map(len, vars(self.facts).values())), standings
 
     def grade(
         self,
@@ -244,65 +276,59 @@ class Record:
                 wanted = {key: one for key, one in wanted.items() if key[1] != lab}
         grade_all(wanted, self.store, policy, grader, run)
 
-    def decide(self) -> Standings:
-        """Record what is new in the rosters and in ``[submitted]``, and return the standings."""
-        standings = self.standings()
-        for pair in sorted(standings.untimed, key=lambda pair: (pair[0].label, pair[1])):
-            times = standings.deadlines.current.get(pair, ())
-            if len(times) == 1 and not standings.deadlines.is_remembered(pair):
+    def remember_times(self) -> None:
+        """Record what is new in ``[submitted]``."""
+        scores = self.standings().scores
+        for pair in sorted(scores.untimed, key=lambda pair: (pair[0].label, pair[1])):
+            times = scores.deadlines.current.get(pair, ())
+            if len(times) == 1 and not scores.deadlines.is_remembered(pair):
                 who = pair[0].identities[0]
-                self._note(SuppliedTime(who, pair[1], times[0].isoformat(), time.time()))
-        if self.facts.cells:
-            shown = self._shown(Derived(self.folder), standings, only_automatic=True)
-            self.add(*exports.grades_in_rosters(self.facts, standings, shown))
-        return self.standings()
+                self.add(SuppliedTime(who, pair[1], times[0].isoformat(), time.time()))
 
-    def overwrite(self, standings: Iterable[Standing]) -> set[Pair]:
-        """Withdraw the grades that were set on a platform where the grader has one."""
-        graded = [(one.student.identities[0], one.lab) for one in standings if one.counts]
-        of = self.standings().students.of
-        pairs = {(of(who), lab) for who, lab in graded}
-        for id, one in in_force(self.facts.decisions).items():
-            if one.source == ROSTER and (of(one.who), one.lab) in pairs:
-                self.add(Decision(Action.WITHDRAW, time.time(), one.who, one.lab, replaces=(id,)))
-        of = self.standings().students.of
-        return {(student, lab) for who, lab in graded if (student := of(who))}
+    def read_roster(self, book: Gradebook) -> bool:
+        """Record what a roster shows, once its download is graded. Returns whether it is fresh."""
+        facts, standings = self.facts, self.standings()
+        read = read_roster(
+            book.snapshot(), book.cells(), book.labs.main, facts, standings, time.time()
+        )
+        self.add(*read.facts)
+        return read.is_fresh
 
-    def export(self, overwritten: Collection[Pair] = ()) -> list[Comparison]:
-        """Compare the standings with the rosters, and record a file for each grade that is new."""
+    def export(self) -> Written:
+        """Record a file for each grade that is new, and for what is left of an outdated file."""
         standings = self.standings()
-        comparisons = exports.compare(self.facts, standings, overwritten)
-        self._note(*exports.new_exports(comparisons, self.facts, standings, time.time()))
-        return comparisons
+        self.add(*new_exports(self.facts, standings, time.time()))
+        files = waiting_files(self.facts, self.standings())
+        file_of = {
+            (one.student, one.cell.sheet): file for file, own in files.items() for one in own
+        }
+        written = Written(standings, files)
+        for one in standings.comparisons:
+            file = file_of.get((one.student, one.cell.sheet), "")
+            if one.status == Status.NEW:
+                written.new.setdefault(file, []).append(one)
+            elif one.status == Status.WAITING and one.column.pending[-1].file != file:
+                written.renamed[one.column.pending[-1].file] = file
+        return written
 
-    def import_files(self, comparisons: Iterable[Comparison]) -> dict[str, bytes]:
-        """Return all files to import, by name."""
-        return exports.import_files(comparisons, self.facts, self.standings())
+    def files_to_import(self) -> list[str]:
+        """Return the files with a grade that no roster has shown yet."""
+        waiting = (one for one in self.standings().comparisons if one.status == Status.WAITING)
+        return sorted({one.column.pending[-1].file for one in waiting})
 
-    def _shown(
-        self, derived: Derived, standings: Standings, only_automatic: bool = False
-    ) -> dict[Pair, float]:
-        """Return the points that the tables had after the last command."""
-        shown = {}
-        for who, lab, points, is_by_hand in json.loads(derived.read(_SHOWN) or b"[]"):
-            if (student := standings.students.of(who)) and not (only_automatic and is_by_hand):
-                shown[student, lab] = points
-        return shown
-
-    def write(self, overwritten: Collection[Pair] = (), into: Path | None = None) -> Written:
+    def write(self, into: Path | None = None) -> Written:
         """Export the new grades, and bring every derived file up to date.
 
         A preview writes `into` another folder, and has nothing to import.
         """
-        standings, policy, written = self.standings(), self.policy(), Written()
+        standings, policy = self.standings(), self.policy()
         derived, pages = Derived(into or self.folder), Pages(self.store, policy)
         is_complete = False
         try:
-            if into is None:
-                self._write_imports(overwritten, pages, derived, written)
-            write_tables(standings, exports.excused(self.facts, standings), policy, pages, derived)
+            written = Written(standings) if into else self._write_imports(pages, derived)
+            write_tables(standings, policy, pages, derived)
             write_reports(standings, policy, self.store, pages, derived)
-            self._compare_with_shown(derived, written)
+            written.changes = changes(standings, derived)
             is_complete = True
         finally:
             with suppress(*([] if is_complete else [OSError])):
@@ -310,34 +336,13 @@ class Record:
         written.notes = derived.notes
         return written
 
-    def _write_imports(
-        self, overwritten: Collection[Pair], pages: Pages, derived: Derived, written: Written
-    ) -> None:
-        written.comparisons = self.export(overwritten)
-        for name, content in self.import_files(written.comparisons).items():
-            derived.put(name, content)
-        standings = self.standings()
-        delivered = list(deliveries.new_deliveries(self.facts, standings, time.time()))
-        self._note(*delivered)
+    def _write_imports(self, pages: Pages, derived: Derived) -> Written:
+        written = self.export()
+        for name, comparisons in written.files.items():
+            derived.put(name, import_file(comparisons))
+        delivered = list(deliveries.new_deliveries(self.facts, written.standings, time.time()))
+        self.add(*delivered)
         written.zips = sorted({one.file for one in delivered})
-        deliveries.write_zips(self.facts, standings, pages, derived)
-        new = (one.file for one in written.comparisons if one.status == Status.NEW)
-        announced = {*new, *written.zips}
-        written.restored = sorted({*derived.created} - announced)
-
-    def _compare_with_shown(self, derived: Derived, written: Written) -> None:
-        standings = self.standings()
-        before, shown = self._shown(derived, standings), []
-        for pair, one in standings.by_pair.items():
-            # While a grade is missing, the old one is kept, to be compared with the next.
-            points = before.get(pair) if one.points is None else one.points
-            if points is not None:
-                shown.append((one.student.identities[0], one.lab, points, one.decision is not None))
-            if pair in before and points != before[pair]:
-                written.changes.append((one, before[pair]))
-        derived.put(_SHOWN, json.dumps(shown).encode())
-
-
-def _pieces_of_work(facts: Facts) -> set[tuple[str, str, str]]:
-    """The same upload is in every later download, and counts once."""
-    return {(one.label, one.lab, one.work) for one in facts.attempts.values()}
+        deliveries.write_zips(self.facts, written.standings, pages, derived)
+        written.restored = sorted({*derived.created} - {*written.files, *written.zips})
+        return written

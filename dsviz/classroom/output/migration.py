@@ -18,12 +18,10 @@ from typing import Any
 from dsviz.classroom.platforms.identities import linked, own_identity
 from dsviz.classroom.platforms.stated_times import read_time
 from dsviz.classroom.platforms.submitters import Person, Submitter, owners, submitter_named
+from dsviz.classroom.record.decisions import ROSTER, SetPoints
 from dsviz.classroom.record.facts import (
-    ROSTER,
-    Action,
     Attempt,
     Cell,
-    Decision,
     Export,
     Identity,
     Result,
@@ -203,7 +201,7 @@ class OldFolder:
         for id in attempt.who:
             if (by_hand := row.get("reviewed", row.get("by_hand"))) is not None:
                 self.new.add(
-                    Decision(Action.POINTS, 0, id, attempt.lab, ROSTER, "", by_hand, row["max"])
+                    SetPoints(0, id, attempt.lab, ROSTER, points=by_hand, out_of=row["max"])
                 )
             elif not is_flagged:  # it may have been imported, or copied from the tables
                 self.new.add(Export(id, attempt.lab, row["points"], row["max"]))

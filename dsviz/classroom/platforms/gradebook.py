@@ -13,7 +13,7 @@ from dsviz.classroom.platforms.moodle_upload import MoodleUpload
 from dsviz.classroom.platforms.roster import WORKSHEET, Roster
 from dsviz.classroom.platforms.submitters import Submitter
 from dsviz.classroom.platforms.targets import Targets
-from dsviz.classroom.record.facts import Cell, Facts, Identity, id_of
+from dsviz.classroom.record.facts import Cell, Facts, Identity, Sheet, Snapshot, digest, id_of
 from dsviz.classroom.record.names import CANVAS, MOODLE
 from dsviz.classroom.record.store import Additions
 from dsviz.classroom.submissions.notebooks import arrival
@@ -58,6 +58,9 @@ class Gradebook:
         facts: Facts,
     ) -> None:
         self.roster, self.choices, self.submitters, self.labs = roster, choices, submitters, labs
+        self._content = digest(roster.head, roster.rows)  # before any column is added
+        self.seen = arrival(roster.path)
+        self._dated = min(self.seen, roster.path.stat().st_mtime)
         self.matches = match(roster, submitters, choices.groups)
         self._require_fit({one.label for one in facts.attempts.values() if one.is_matched})
         self.skipped: list[str] = []
@@ -69,8 +72,6 @@ class Gradebook:
         self.identities: dict[int, Identity] = listed_identities(
             roster, self.assignment, choices.section
         )
-        #: By lab, the id of its sheet, once `add_to` has run.
-        self.sheets: dict[str, str] = {}
 
     def _require_fit(self, matched_before: Collection[str]) -> None:
         matches = self.matches
@@ -113,46 +114,45 @@ class Gradebook:
                     targets.add(lab)
         return targets
 
-    def add_to(self, new: Additions, facts: Facts) -> None:
-        """Add the roster's students, and those of its cells that say something new."""
-        ids = {place: new.add(identity) for place, identity in self.identities.items()}
-        latest: dict[tuple[str, str], Cell] = {}
-        seen = arrival(self.roster.path)
-        for cell in sorted(facts.cells.values(), key=lambda one: one.seen):
-            if cell.seen <= seen:
-                latest[cell.who, cell.sheet] = cell
+    def add_to(self, new: Additions) -> None:
+        """Add the roster's students and its columns."""
+        for identity in self.identities.values():
+            new.add(identity)
+        for sheet, _, _ in self._sheets():
+            new.add(sheet)
+
+    def _sheets(self) -> Iterator[tuple[Sheet, int, list[int]]]:
+        """Yield each lab's sheet, with its column in the roster and those that its file has."""
         name = self.section or ("all" if self.roster.column("Section") else self.roster.path.stem)
         for lab, target in self.targets.found.items():
             column = self.roster.head.index(target.heading)
             sheet, kept = sheet_of(self.roster, name, lab, column, target.maximum)
-            self.sheets[lab] = new.add(sheet)
-            for cell in self._cells(ids, id_of(sheet), column, kept, seen):
-                old = latest.get((cell.who, cell.sheet))
-                is_same = old and (old.text, old.is_locked) == (cell.text, cell.is_locked)
-                # A row has Moodle's times, which have to be fresh for the grades of this run.
-                if not (old and is_same and (old.row == cell.row or lab not in self.labs.main)):
-                    new.add(cell)
+            yield sheet, column, kept
 
-    def _cells(
-        self, ids: dict[int, str], sheet: str, column: int, kept: Sequence[int], seen: float
-    ) -> Iterator[Cell]:
-        for place, who in ids.items():
-            row = self.roster.rows[place]
-            yield Cell(
-                who=who,
-                sheet=sheet,
-                name=self.roster.name(place),
-                row=tuple("" if i == column else row[i] for i in kept),
-                text=row[column].strip(),
-                seen=seen,
-                is_locked=bool(self.why_locked(column, place)),
-            )
+    def snapshot(self) -> Snapshot:
+        """Return what recognizes this file."""
+        sheets = tuple(id_of(sheet) for sheet, _, _ in self._sheets())
+        students = tuple(map(id_of, self.identities.values()))
+        return Snapshot(self._content, self.seen, self._dated, sheets, students)
 
-    def why_locked(self, column: int, place: int) -> str:
-        """Say why the platform would ignore a grade in this cell, or return ""."""
-        roster = self.roster
-        if roster.platform == CANVAS and roster.rows[place][column].strip() == "N/A":
-            return f"Canvas takes no grade for {roster.name(place)} in this assignment (N/A)"
-        if place in self.upload.locked:
-            return f"the grade of {roster.name(place)} is locked or overridden in Moodle"
-        return ""
+    def cells(self) -> Iterator[Cell]:
+        """Yield each student's cell for each lab."""
+        ids = {place: id_of(identity) for place, identity in self.identities.items()}
+        for sheet, column, kept in self._sheets():
+            id = id_of(sheet)
+            for place, who in ids.items():
+                row = self.roster.rows[place]
+                yield Cell(
+                    who=who,
+                    sheet=id,
+                    name=self.roster.name(place),
+                    row=tuple("" if i == column else row[i] for i in kept),
+                    text=row[column].strip(),
+                    seen=self.seen,
+                    is_locked=self._is_locked(column, place),
+                )
+
+    def _is_locked(self, column: int, place: int) -> bool:
+        """Whether the platform would ignore a grade in this cell."""
+        is_unassigned = self.roster.rows[place][column].strip() == "N/A"
+        return (self.roster.platform == CANVAS and is_unassigned) or place in self.upload.locked

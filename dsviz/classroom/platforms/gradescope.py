@@ -8,7 +8,7 @@ from typing import Any
 
 from dsviz.grading._feedback.report import Report
 from dsviz.grading._lab_data.custom import NO_HIDDEN_TESTS
-from dsviz.grading.lab import lab_named
+from dsviz.grading.lab import lab_named, rounded
 
 _LATER = {"visibility": "after_due_date"}
 
@@ -20,7 +20,13 @@ def results_json(row: Mapping[str, Any], warning: str = "") -> bytes:
     """
     lab = lab_named(row["lab"]) if row["status"] == "marked" else None
     hidden = {one.name for one in lab.checks if lab.is_declared or not one.visible} if lab else ()
-    tests = [_test(one) | (_LATER if one["name"] in hidden else {}) for one in row["checks"]]
+    tests = [
+        _test(_without_credit(one)) | (_LATER if one["name"] in hidden else {})
+        for one in row["checks"]
+    ]
+    if credit := rounded(sum(one.get("for_steps", 0) for one in row["checks"])):
+        output = "The steps whose own checks pass earn these points."
+        tests.append({"name": "Finished steps", "score": credit, "output": output, **_LATER})
     if row["status"] != "marked":
         lines = [f"Not graded: {row['reason']}. The score of 0 is not a grade."]
     else:
@@ -55,6 +61,11 @@ def checks_as_text(checks: Iterable[Mapping[str, Any]]) -> str:
 
 def _summary(row: Mapping[str, Any]) -> str:
     return "\n".join([f"{row['lab']}: {row['points']} of {row['max']} points.", *row["notes"]])
+
+
+def _without_credit(check: Mapping[str, Any]) -> dict[str, Any]:
+    """With the points for finished steps, a failed check could show its full score."""
+    return {**check, "points": rounded(check["points"] - check.get("for_steps", 0))}
 
 
 def _test(check: Mapping[str, Any]) -> dict[str, Any]:

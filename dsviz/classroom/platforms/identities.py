@@ -8,7 +8,8 @@ from dataclasses import replace
 
 from dsviz.classroom.platforms.roster import WORKSHEET, Roster
 from dsviz.classroom.platforms.submitters import Person, Submitter
-from dsviz.classroom.record.facts import NBGRADER, Identity, id_of
+from dsviz.classroom.record.decisions import NBGRADER
+from dsviz.classroom.record.facts import Identity, id_of
 from dsviz.classroom.record.names import (
     ANONYMOUS,
     BLACKBOARD,

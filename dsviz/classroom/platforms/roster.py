@@ -21,6 +21,7 @@ from dsviz.classroom.record.names import (
     _words,
     squashed,
 )
+from dsviz.classroom.record.values import as_number
 from dsviz.errors import DsvizError
 
 WORKSHEET = "Moodle worksheet"  # the grades of one assignment; MOODLE is the whole gradebook
@@ -42,6 +43,7 @@ _HEADINGS = {
         r"|studentnummer|dni|matric[ou]la|numerodeidentificacao|enderecodeemail"
     ),
 }
+_SUMMARY = re.compile(r"(class|grand)?(totals?|sum|average|mean|median|count)")
 
 
 class NoMatchError(DsvizError):
@@ -264,7 +266,12 @@ class Roster:
         if self.platform == CANVAS and (row is self.possible or "Student, Test" in row):
             return False
         repeated = [cell.strip() for cell in row] == self.head
-        return not repeated and bool(self._name(row) or self._cells(row, "id"))
+        words = [cell for cell in row if cell.strip() and as_number(cell) is None]
+        is_summary = len(words) == 1 and bool(_SUMMARY.fullmatch(squashed(words[0])))
+        has_key = self._key is None or bool(row[self._key].strip())
+        if repeated or is_summary or not has_key:  # somebody has added a row below the students
+            return False
+        return bool(self._name(row) or self._cells(row, "id"))
 
     def _cells(self, row: list[str], *roles: str) -> list[str]:
         cells = zip(row, self.roles, strict=False)  # columns that we add have no role

@@ -17,7 +17,8 @@ from dsviz.classroom.platforms.moodle_upload import time_columns
 from dsviz.classroom.platforms.packed import content_at
 from dsviz.classroom.platforms.roster import Roster
 from dsviz.classroom.platforms.submitters import Submitter
-from dsviz.classroom.record.facts import MOODLE_WORKSHEET, Extension, Source
+from dsviz.classroom.record.decisions import MOODLE_WORKSHEET
+from dsviz.classroom.record.facts import Extension, Source
 from dsviz.classroom.record.names import MOODLE
 from dsviz.classroom.record.term import Term
 from dsviz.errors import DsvizError
@@ -26,6 +27,8 @@ from dsviz.errors import DsvizError
 _UNAMBIGUOUS = re.compile(r"(\d{4}-\d\d-\d\d|.*[A-Za-z]{3}.*\d{4}).*\d:\d\d")
 _ANY_DATE = re.compile(r"\d{4}.*\d[:.h]\d\d|\d[./]\d\d?[./]\d\d.*\d:\d\d")
 _GRANTED = re.compile(r"Extension granted until:?\s*(.*?)(?: -|\n|$)", re.IGNORECASE)
+_SECONDS = {"year": 365 * 86400, "day": 86400, "hour": 3600, "min": 60, "sec": 1}
+_LATE = re.compile(rf"((?:\d{{1,4}} (?:{'|'.join(_SECONDS)})s? ){{1,2}})late")
 _LONGEST = 100  # characters of a time
 _YEARS = range(1971, 9000)  # outside of these, arithmetic on dates can overflow
 
@@ -36,6 +39,7 @@ class Stated(NamedTuple):
     time: str = ""
     source: str = Source.NONE
     why_not: str = "Nothing says when it was handed in"
+    late_by: float | None = None  # as in an `Attempt`
 
 
 def read_time(text: str) -> str:
@@ -86,6 +90,15 @@ def in_download(submitter: Submitter) -> Stated:
     return Stated()
 
 
+def _late_by(status: str) -> float | None:
+    """Return the seconds in "Submitted for grading - 2 hours 30 mins late", or None if unknown."""
+    if not status.strip().startswith("Submitted for grading"):
+        return None
+    found = _LATE.search(status[: _LONGEST * 3])
+    units = re.findall(r"(\d+) ([a-z]+?)s?\b", found[1]) if found else []
+    return sum(int(count) * _SECONDS[unit] for count, unit in units)
+
+
 class Worksheet:
     """The times in a Moodle grading worksheet, for the submitters of its assignment."""
 
@@ -94,7 +107,8 @@ class Worksheet:
         matches = match(roster, submitters, None)
         self._rows, self._unmatched = matches.rows, dict(matches.unmatched)
         columns = time_columns(roster)
-        self._column = columns[0] if len(columns) > 1 else None  # a single one is the grade's
+        unnamed = columns[0] if len(columns) > 1 else None  # a single one may be the grade's
+        self._column = roster.column("Last modified (submission)") or unnamed
 
     def time_of(self, submitter: Submitter) -> Stated:
         """Return when a submitter last changed their submission."""
@@ -105,7 +119,9 @@ class Worksheet:
             return Stated("", Source.WORKSHEET, problem)
         if self._column is None:
             return Stated("", Source.WORKSHEET, f"{name} has no column with the submissions' times")
-        return stated(self._roster.rows[rows[0]][self._column], Source.WORKSHEET, name)
+        row, status = self._roster.rows[rows[0]], self._roster.column("Status")
+        late_by = None if status is None else _late_by(row[status])
+        return stated(row[self._column], Source.WORKSHEET, name)._replace(late_by=late_by)
 
     def extensions(self, who: dict[int, str], lab: str, term: Term | None) -> Iterator[Extension]:
         """Yield the extensions that it shows, given the id of each row's identity."""

@@ -8,15 +8,16 @@ from datetime import UTC, datetime, timedelta
 from math import inf
 from typing import NamedTuple
 
-from dsviz.classroom.record.facts import NBGRADER, Attempt, Extension, Facts, SuppliedTime
-from dsviz.classroom.record.names import squashed
+from dsviz.classroom.record.decisions import NBGRADER, Decision, Erase, Void, replaced_by
+from dsviz.classroom.record.facts import Attempt, Extension, Facts, SuppliedTime, digest
+from dsviz.classroom.record.names import _id, squashed
 from dsviz.classroom.record.policy import Policy
 from dsviz.classroom.record.students import Student, Students
 
 Pair = tuple[Student, str]  # and a lab
 
 
-class Doubt(NamedTuple):
+class PossibleExtension(NamedTuple):
     """An extension that may be a student's. Without `until`, its date is unknown."""
 
     reason: str
@@ -30,13 +31,13 @@ class Deadlines:
     """
 
     def __init__(
-        self, facts: Facts, policy: Policy, students: Students, voided: Collection[str]
+        self, facts: Facts, policy: Policy, students: Students, decided: Collection[Decision]
     ) -> None:
         self._policy, self._students = policy, students
         self.mistakes: list[str] = []
         self.current: dict[Pair, list[datetime]] = {}  # what [submitted] says now
         self._extended: dict[Pair, list[datetime]] = defaultdict(list)
-        self._doubts: dict[tuple[Student | None, str], list[Doubt]] = defaultdict(list)
+        self._doubts: dict[tuple[Student | None, str], list[PossibleExtension]] = defaultdict(list)
         self._history: dict[Pair, list[SuppliedTime]] = defaultdict(list)
         self._groups: dict[tuple[str, str], list[Student]] = defaultdict(list)
         for attempt in students.attempts:
@@ -45,7 +46,10 @@ class Deadlines:
         for supplied in sorted(facts.supplied.values(), key=lambda one: (one.time, one.value)):
             if student := students.of(supplied.who):
                 self._history[student, supplied.lab].append(supplied)
+        self._erased = {name for one in decided if isinstance(one, Erase) for name in one.names}
+        self._in_the_term: dict[Pair, list[datetime]] = defaultdict(list)
         self._read_term()
+        voided = {one.target for one in decided if isinstance(one, Void)}
         for id, extension in extensions_in_force(facts, students).items():
             if id not in voided:
                 self._add(extension)
@@ -56,14 +60,17 @@ class Deadlines:
         for name, dates in term.extensions.items():
             for lab, until in dates.items():
                 found, mistake = self._resolve(name, lab, "extensions")
-                doubt = Doubt(f"An extension may be this student's. In {mistake}", until)
-                if not found:
+                doubt = PossibleExtension(
+                    f"An extension may be this student's. In {mistake}", until
+                )
+                if mistake and not found:
                     self._doubts[None, lab].append(doubt)
                 for student in found:
                     if mistake:
                         self._doubts[student, lab].append(doubt)
                     else:
                         self._extended[student, lab].append(until)
+                        self._in_the_term[student, lab].append(until)
         for name, labs in term.submitted.items():
             for lab, times in labs.items():
                 found, mistake = self._resolve(name, lab, "submitted")
@@ -76,7 +83,7 @@ class Deadlines:
         if members := self._groups.get((squashed(name), lab)):
             return members, ""
         found = self._students.named(name)
-        if len(found) == 1:
+        if len(found) == 1 or (not found and self._erased & hashes_of_name(name)):
             return found, ""
         if found:
             labels = " or ".join(student.label for student in found[:3])
@@ -100,7 +107,7 @@ class Deadlines:
                 f"Moodle's worksheet may show an extension, but {extension.unreadable!r} cannot be "
                 "read; add it under [extensions] in course.toml"
             )
-            self._doubts[student, extension.lab].append(Doubt(reason, None))
+            self._doubts[student, extension.lab].append(PossibleExtension(reason, None))
         elif extension.until:
             self._extended[student, extension.lab].append(self.zoned(extension.until))
         else:
@@ -114,7 +121,13 @@ class Deadlines:
         extended = (until for one in members for until in self._extended.get((one, lab), ()))
         return self.local(max([due, *extended], key=datetime.timestamp))
 
-    def doubts(self, members: Sequence[Student], lab: str) -> list[Doubt]:
+    def extended_in_the_term(self, members: Sequence[Student], lab: str) -> datetime | None:
+        """Return the deadline if it comes from ``[extensions]``, which no merge brings along."""
+        deadline = self.of(members, lab)
+        dates = [until for one in members for until in self._in_the_term.get((one, lab), ())]
+        return deadline if deadline in dates and deadline != self._policy.due(lab) else None
+
+    def doubts(self, members: Sequence[Student], lab: str) -> list[PossibleExtension]:
         """Return the extensions that could not be applied, but may belong to these students."""
         found = [doubt for one in (*members, None) for doubt in self._doubts.get((one, lab), ())]
         if any((one, lab) in self._extended for one in members):  # it has been entered since
@@ -160,6 +173,11 @@ class Deadlines:
         return moment.astimezone(term.zone if term and term.due else UTC)
 
 
+def hashes_of_name(name: str) -> set[str]:
+    """Return what recognizes an erased student's name or id in ``course.toml``."""
+    return {digest("called", word) for word in (_id(name), squashed(name)) if word}
+
+
 def extensions_in_force(facts: Facts, students: Students) -> dict[str, Extension]:
     """Return the extensions by id. Only the latest state of nbgrader's gradebook counts.
 
@@ -169,5 +187,6 @@ def extensions_in_force(facts: Facts, students: Students) -> dict[str, Extension
     for id, extension in sorted(facts.extensions.items(), key=lambda item: (item[1].time, item[0])):
         is_live = extension.source == NBGRADER
         latest[(students.of(extension.who), extension.lab) if is_live else id] = id
-    found = {id: facts.extensions[id] for id in latest.values()}
+    withdrawn = replaced_by(facts.decisions)
+    found = {id: facts.extensions[id] for id in latest.values() if id not in withdrawn}
     return {id: one for id, one in found.items() if one.until or one.seconds or one.unreadable}

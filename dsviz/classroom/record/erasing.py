@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
-from dsviz.classroom.record.facts import KINDS, Action, Facts, Identity, digest
+from dsviz.classroom.record.deadlines import hashes_of_name
+from dsviz.classroom.record.decisions import COMMAND, Erase, in_force
+from dsviz.classroom.record.facts import KINDS, Extension, Facts, Identity, digest
 from dsviz.classroom.record.names import _id, _spellings, squashed
-from dsviz.classroom.record.people import ANONYMOUS_NAMES, proofs_of
-from dsviz.classroom.record.rulings import in_force
-from dsviz.classroom.record.store import Store, blobs_of
+from dsviz.classroom.record.people import ANONYMOUS_NAMES, handles_of, proofs_of
+from dsviz.classroom.record.scoring import Scores
 from dsviz.classroom.record.students import Student, Students
 
 
@@ -20,10 +21,26 @@ def hashes_of(student: Student, facts: Facts) -> set[str]:
     return {*map(digest, words), *student.identities}
 
 
-def own_hashes(student: Student, students: Students, facts: Facts) -> set[str]:
-    """Return what recognizes a student and nobody else, such as a namesake."""
+def erasure(student: Student, scores: Scores, facts: Facts, now: float) -> list[Erase | Extension]:
+    """Return the decision that erases a student, after the extensions that their groups keep."""
+    students, deadlines = scores.students, scores.deadlines
     others = {students.of(id) for id in facts.identities} - {student}
-    return hashes_of(student, facts).difference(*(hashes_of(one, facts) for one in others if one))
+    names = hashes_of(student, facts).difference(*(hashes_of(one, facts) for one in others if one))
+    for identity in map(facts.identities.__getitem__, student.identities):
+        mailboxes = (one.partition("@")[0] for one in identity.ids)
+        for name in (student.label, *handles_of(identity), *mailboxes, *_spellings(identity.name)):
+            names |= hashes_of_name(name)
+    kept: dict[Extension, None] = {}
+    for attempt in (one for one in students.attempts if student in students.members(one)):
+        rest = [one for one in students.members(attempt) if one is not student]
+        until = deadlines.of([student, *rest], attempt.lab)
+        for member in rest if until != deadlines.of(rest, attempt.lab) else ():
+            assert until is not None
+            who, note = member.identities[0], "the group's extension"
+            kept[Extension(who, attempt.lab, COMMAND, until.isoformat(), time=now, note=note)] = (
+                None
+            )
+    return [*kept, Erase(now, names=tuple(sorted(names)))]
 
 
 def _words(identity: Identity) -> Iterator[str]:
@@ -33,30 +50,31 @@ def _words(identity: Identity) -> Iterator[str]:
         yield f"{identity.folder}/{identity.label} {identity.section}".rstrip()
 
 
-def purge(store: Store) -> int:
-    """Delete all facts about erased students, and return how many attempts were among them."""
-    facts = store.facts
+def erased_students(facts: Facts) -> list[Student]:
+    """Return those who have been erased, and of whom something is still known."""
     decided = in_force(facts.decisions).values()
-    erased = {name for one in decided if one.action == Action.ERASE for name in one.names}
+    erased = {name for one in decided if isinstance(one, Erase) for name in one.names}
     if not erased:
-        return 0
+        return []
     students = Students(facts)
     everyone = filter(None, {students.of(id) for id in facts.identities})
-    ids = {id for one in everyone if erased & hashes_of(one, facts) for id in one.identities}
-    gone = Facts(identities={id: facts.identities[id] for id in ids})
-    remaining = facts.identities.keys() - ids
+    return sorted(
+        (one for one in everyone if erased & hashes_of(one, facts)), key=lambda one: one.label
+    )
+
+
+def without(facts: Facts, erased: Iterable[Student]) -> Facts:
+    """Return the facts that are left without these students."""
+    ids = {id for one in erased for id in one.identities}
+    left = Facts() | facts
+    left.identities = {id: one for id, one in facts.identities.items() if id not in ids}
     for id, attempt in facts.attempts.items():
-        if ids.intersection(attempt.who) and remaining.isdisjoint(attempt.who):
-            gone.attempts[id] = attempt
+        if ids.intersection(attempt.who) and left.identities.keys().isdisjoint(attempt.who):
+            del left.attempts[id]
     for kind in KINDS:
         for id, fact in facts.of_kind(kind).items():
             if isinstance(who := getattr(fact, "who", None), str) and who in ids:
-                gone.of_kind(kind)[id] = fact
-    if not ids:
-        return 0
-    kept = Facts(attempts={id: a for id, a in facts.attempts.items() if id not in gone.attempts})
-    works = {attempt.work for attempt in kept.attempts.values()}
-    for id, result in facts.results.items():
-        (kept if result.work in works else gone).results[id] = result
-    store.erase(gone, blobs_of(kept))
-    return len(gone.attempts)
+                del left.of_kind(kind)[id]
+    works = {attempt.work for attempt in left.attempts.values()}
+    left.results = {id: one for id, one in facts.results.items() if one.work in works}
+    return left

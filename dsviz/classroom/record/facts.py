@@ -12,6 +12,8 @@ from enum import StrEnum
 from hashlib import sha256
 from typing import Any
 
+from dsviz.classroom.record.decisions import BY_ACTION, Decision
+
 
 class Source(StrEnum):
     """Where an attempt's time comes from."""
@@ -23,23 +25,6 @@ class Source(StrEnum):
     EXCHANGE = "exchange"  # the name of a folder that the student's account has made
     SUPPLIED = "[submitted]"
     EARLIER_RELEASE = "earlier release"  # which has kept only its penalty
-
-
-class Action(StrEnum):
-    """What a decision does."""
-
-    POINTS = "points"  # they beat every attempt, and no penalty applies
-    ADJUST = "adjust"  # nbgrader's manual scores, which replace parts of an attempt's points
-    ACCEPT = "accept"
-    VOID = "void"
-    WITHDRAW = "withdraw"
-    JOIN = "join"
-    SEPARATE = "separate"
-    ERASE = "erase"
-
-
-#: Where a decision or an extension was made.
-COMMAND, ROSTER, NBGRADER, MOODLE_WORKSHEET = "decide", "roster", "nbgrader", "worksheet"
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,6 +72,7 @@ class Attempt:
     is_ignored: bool = False  # it is no lab, and came with one
     feedback_as: tuple[str, ...] = ()  # the names under which the platform takes its feedback
     penalty: float | None = 0  # with Source.EARLIER_RELEASE; None if no rule applied
+    late_by: float | None = None  # the seconds that Moodle's status states, or 0 if it states none
 
     @property
     def is_migrated(self) -> bool:
@@ -124,25 +110,6 @@ class Result:
 
 
 @dataclass(frozen=True, slots=True)
-class Decision:
-    """What an instructor has decided. It `replaces` the decisions that they knew of."""
-
-    action: str
-    time: float
-    who: str = ""
-    lab: str = ""
-    source: str = COMMAND
-    origin: str = ""  # the roster's column, or which copy of nbgrader's gradebook
-    points: float = 0
-    out_of: float = 0
-    parts: tuple[str, ...] = ()  # those of a result that ADJUST replaces
-    target: str = ""  # the work or the extension to accept or void
-    names: tuple[str, ...] = ()  # two students to join or separate, or hashes of an erased one
-    replaces: tuple[str, ...] = ()
-    note: str = ""
-
-
-@dataclass(frozen=True, slots=True)
 class Extension:
     """An extension from outside ``course.toml``: `until` a time, or by a number of `seconds`."""
 
@@ -154,6 +121,7 @@ class Extension:
     unreadable: str = ""  # the text, if its date cannot be read
     origin: str = ""
     time: float = 0
+    note: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -185,7 +153,10 @@ class Sheet:
 
 @dataclass(frozen=True, slots=True)
 class Cell:
-    """What a roster had for a student in a sheet's column, when the roster arrived."""
+    """What a roster had for a student in a sheet's column, when the roster arrived.
+
+    The fields from `turn` on say what this copy of the record knew. Version 4 lacks them.
+    """
 
     who: str
     sheet: str
@@ -194,11 +165,31 @@ class Cell:
     text: str
     seen: float
     is_locked: bool = False
+    turn: float = 0  # orders the cells and the exports, whatever the clocks said
+    before: str = ""  # the text in the previous roster
+    share: float | None = None  # our own grade, as a share of the lab's points
+    open: tuple[str, ...] = ()  # the work that still needed a grade or a review
+    is_ours_new: bool = False  # those two have changed since the last export or roster
+    is_outdated: bool = False  # its roster repeats or predates an earlier one
+
+
+@dataclass(frozen=True, slots=True)
+class Snapshot:
+    """A roster's file, by which the same one or an older one is recognized."""
+
+    content: str  # a hash of its rows
+    seen: float  # when it arrived on the grader's disk
+    dated: float  # when it was written
+    sheets: tuple[str, ...]
+    students: tuple[str, ...]  # their identities
 
 
 @dataclass(frozen=True, slots=True)
 class Export:
-    """A grade that went into a file to import. Without a `file`, the platform already had it."""
+    """A grade that went into a file to import. Without a `file`, the platform already had it.
+
+    `turn`, `share` and `open` are as in a `Cell`. Version 4 lacks the fields from `turn` on.
+    """
 
     who: str
     lab: str
@@ -209,6 +200,13 @@ class Export:
     file: str = ""
     before: str = ""  # the roster's cell at that time
     is_by_hand: bool = False
+    turn: float = 0
+    share: float | None = None
+    open: tuple[str, ...] = ()
+    used: tuple[str, ...] = ()  # the student's decisions and extensions, whose loss is then noticed
+    work: str = ""  # the attempt that counted
+    penalty: float = 0
+    extended_until: str = ""  # its deadline, if that came from [extensions]
 
 
 @dataclass(frozen=True, slots=True)
@@ -231,6 +229,16 @@ class Migration:
     origin: str
 
 
+@dataclass(frozen=True, slots=True)
+class TermId:
+    """Says which term a record belongs to. A later one with the same `id` moves its dates."""
+
+    id: str
+    time: float
+    first_due: str = ""  # a date
+    is_renewed: bool = False  # the previous term was put away at this `time`
+
+
 Fact = (
     Identity
     | Attempt
@@ -243,20 +251,24 @@ Fact = (
     | Export
     | Delivery
     | Migration
+    | Snapshot
+    | TermId
 )
 
 #: The name of each kind's folder, and of its attribute in `Facts`. A kind refers only to those
 #: above it, so writing them in this order leaves no reference dangling after a crash.
 KINDS: dict[type[Any], str] = {
+    TermId: "terms",
     Identity: "identities",
     Sheet: "sheets",
     Attempt: "attempts",
     Result: "results",
-    Export: "exports",
     Decision: "decisions",
     Extension: "extensions",
+    Export: "exports",
     SuppliedTime: "supplied",
     Cell: "cells",
+    Snapshot: "snapshots",
     Delivery: "deliveries",
     Migration: "migrations",
 }
@@ -277,6 +289,8 @@ class Facts:
     cells: dict[str, Cell] = field(default_factory=dict)
     deliveries: dict[str, Delivery] = field(default_factory=dict)
     migrations: dict[str, Migration] = field(default_factory=dict)
+    snapshots: dict[str, Snapshot] = field(default_factory=dict)
+    terms: dict[str, TermId] = field(default_factory=dict)
 
     def of_kind(self, kind: type[Any]) -> dict[str, Any]:
         """Return the facts of one class."""
@@ -285,16 +299,21 @@ class Facts:
     def add(self, fact: Fact) -> str:
         """Add a fact, and return its id."""
         id = id_of(fact)
-        self.of_kind(type(fact))[id] = fact
+        self.of_kind(kind_of(fact))[id] = fact
         return id
 
     def __or__(self, other: Facts) -> Facts:
         return Facts(**{name: self.of_kind(k) | other.of_kind(k) for k, name in KINDS.items()})
 
 
+def kind_of(fact: Fact) -> type[Any]:
+    """Return a fact's entry in `KINDS`."""
+    return Decision if isinstance(fact, Decision) else type(fact)
+
+
 def encoded(fact: Fact) -> bytes:
     """Return a fact as JSON. Defaults are left out, so that a new field changes no id."""
-    values = {}
+    values = {"action": fact.action} if isinstance(fact, Decision) else {}
     for one in fields(fact):
         if one.default is MISSING or getattr(fact, one.name) != one.default:
             values[one.name] = getattr(fact, one.name)
@@ -302,8 +321,12 @@ def encoded(fact: Fact) -> bytes:
 
 
 def decoded(kind: type[Any], content: bytes) -> Any:
-    """Return the fact that `encoded` has made this from."""
-    return kind(**{name: _frozen(value) for name, value in json.loads(content).items()})
+    """Return the fact that `encoded` has made this from.
+
+    Raises TypeError or KeyError if it has a field or an action that this release does not know.
+    """
+    values = {name: _frozen(value) for name, value in json.loads(content).items()}
+    return (BY_ACTION[values.pop("action")] if kind is Decision else kind)(**values)
 
 
 def _frozen(value: Any) -> Any:

@@ -11,9 +11,9 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import combinations
 
-from dsviz.classroom.record.facts import NBGRADER, Action, Attempt, Facts, Identity
+from dsviz.classroom.record.decisions import NBGRADER, Join, Separate, in_force
+from dsviz.classroom.record.facts import Attempt, Facts, Identity
 from dsviz.classroom.record.names import BLACKBOARD, MOODLE, _id, _spellings, _words, squashed
-from dsviz.classroom.record.rulings import in_force
 
 #: By issuer, the ids that a group of identities has. Groups with different ones are two people.
 Marks = dict[object, set[str]]
@@ -89,9 +89,9 @@ def same_students(facts: Facts, works: Mapping[str, str]) -> tuple[list[list[str
 
     joins = []
     for decision_id, decision in in_force(facts.decisions).items():
-        if decision.action in (Action.JOIN, Action.SEPARATE):
+        if isinstance(decision, Join | Separate):
             first, second = (_called(name, identities) for name in decision.names)
-            if decision.action == Action.JOIN:
+            if isinstance(decision, Join):
                 joins.append([*first, *second])
             else:
                 groups.separate(decision_id, "first", first)

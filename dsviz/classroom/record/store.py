@@ -9,18 +9,29 @@ from __future__ import annotations
 import gzip
 import json
 import os
+import re
 import zlib
-from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 from dsviz._files import write_atomically
-from dsviz.classroom.record.facts import KINDS, Fact, Facts, decoded, encoded, hash_of, id_of
+from dsviz.classroom.record.facts import (
+    KINDS,
+    Fact,
+    Facts,
+    decoded,
+    encoded,
+    hash_of,
+    id_of,
+    kind_of,
+)
+from dsviz.errors import DsvizError
 
 FOLDER = "facts"
 BLOBS, _BLOB_SUFFIX = "blobs", ".json.gz"
+_ID = re.compile("[0-9a-f]{24}")
 
 
 @dataclass
@@ -53,28 +64,56 @@ class Store:
         self.facts = Facts()
         self.damaged: dict[Path, None] = {}
         self._blobs: set[str] = set()
+        self._copies: dict[Path, str] = {}  # the id in each file that has another name
         self.refresh()
 
     def refresh(self) -> None:
         """Catch up with what other processes have added or erased."""
-        self._blobs = set(_names_in(self._folder / BLOBS, _BLOB_SUFFIX))
+        names = _files_in(self._folder / BLOBS)
+        self._blobs = {
+            one.removesuffix(_BLOB_SUFFIX) for one in names if one.endswith(_BLOB_SUFFIX)
+        }
         self.damaged.clear()
+        self._copies.clear()
+        for name in os.listdir(self._folder) if self._folder.is_dir() else ():
+            is_known = name in (BLOBS, *KINDS.values()) or not name.isalpha()
+            if not is_known and any(map(_ID.search, _files_in(self._folder / name))):
+                raise later_release(self._folder.parent)
         stored = Facts(**{name: self._read(kind) for kind, name in KINDS.items()})
         self.facts = stored | self._base.facts if self._base else stored
 
     def _read(self, kind: type[Any]) -> dict[str, Any]:
-        folder, known = str(self._folder / KINDS[kind]), self.facts.of_kind(kind)
-        facts = {}
-        for id in _names_in(folder, ".json"):
-            if id in known:
+        folder, known = self._folder / KINDS[kind], self.facts.of_kind(kind)
+        facts, unreadable = {}, []
+        for name in _files_in(folder):
+            if (id := name.removesuffix(".json")) in known:
                 facts[id] = known[id]
                 continue
-            with suppress(FileNotFoundError), open(f"{folder}/{id}.json", "rb", 0) as file:
-                if hash_of(content := file.read()) == id:
-                    facts[id] = decoded(kind, content)
-                else:
-                    self.damaged[self._path(kind, id)] = None
+            with suppress(FileNotFoundError), open(f"{folder}/{name}", "rb", 0) as file:
+                content = file.read()
+                if (id := hash_of(content)) in name:
+                    facts[id] = self._decoded(kind, content)
+                elif not _ID.search(name) and (fact := _if_intact(kind, content)):
+                    facts[id] = fact
+                elif _ID.search(name) or name.endswith(".json"):
+                    unreadable.append(folder / name)
+                    continue
+                if name != f"{id}.json":  # such as Dropbox's "conflicted copy"
+                    self._copies[folder / name] = id
+        self.damaged.update({path: None for path in unreadable if id_in(path) not in facts})
+        self._copies.update({path: id_in(path) for path in unreadable})
         return facts
+
+    def _decoded(self, kind: type[Any], content: bytes) -> Any:
+        try:
+            return decoded(kind, content)
+        except (TypeError, KeyError):
+            raise later_release(self._folder.parent) from None
+
+    @property
+    def damaged_ids(self) -> set[str]:
+        """The ids of the facts that could not be read."""
+        return {id_in(path) for path in self.damaged if path.parent.name != BLOBS}
 
     def add(self, fact: Fact) -> None:
         """Store one fact, unless it is there already."""
@@ -92,7 +131,7 @@ class Store:
                 self._write(id, fact)
 
     def _write(self, id: str, fact: Fact) -> None:
-        facts, path = self.facts.of_kind(type(fact)), self._path(type(fact), id)
+        facts, path = self.facts.of_kind(kind_of(fact)), self._path(kind_of(fact), id)
         if id not in facts:
             write_atomically(path, encoded(fact))
             facts[id] = fact
@@ -126,16 +165,20 @@ class Store:
         self.damaged[self._blob_path(id)] = None
         return None
 
-    def erase(self, facts: Facts, kept_blobs: Collection[str]) -> None:
-        """Delete facts, and all other blobs than these. Only erasing a student may do this.
+    def keep_only(self, left: Facts) -> None:
+        """Delete all other facts, and their blobs. Only erasing a student may do this.
 
         Identities go last, so that the next command can finish what a crash has interrupted.
         """
-        for id in self._blobs.difference(kept_blobs):
-            self._blob_path(id).unlink()
-            self._blobs.remove(id)
+        self._blobs &= blobs_of(left)
+        for name in _files_in(self._folder / BLOBS):
+            if id_in(path := self._folder / BLOBS / name) not in self._blobs:
+                path.unlink()
         for kind in reversed(KINDS):
-            for id in facts.of_kind(kind):
+            gone = self.facts.of_kind(kind).keys() - left.of_kind(kind).keys()
+            for path in [path for path, id in self._copies.items() if id in gone]:
+                path.unlink(missing_ok=True)
+            for id in gone:
                 self._path(kind, id).unlink(missing_ok=True)
                 del self.facts.of_kind(kind)[id]
 
@@ -154,11 +197,28 @@ def blobs_of(facts: Facts) -> set[str]:
     return ids
 
 
-def _names_in(folder: Path | str, suffix: str) -> Iterator[str]:
-    """Yield the ids in a folder. A hidden file is an unfinished write, or the system's own."""
-    for name in sorted(os.listdir(folder)) if os.path.isdir(folder) else ():
-        if name.endswith(suffix) and not name.startswith("."):
-            yield name.removesuffix(suffix)
+def id_in(path: Path) -> str:
+    """Return the id in a file's name, or else the name."""
+    return found[0] if (found := _ID.search(path.name)) else path.name
+
+
+def later_release(folder: Path) -> DsvizError:
+    """Return the error for a record that this release cannot read."""
+    return DsvizError(f"{folder} was written by a later release; upgrade dsviz")
+
+
+def _files_in(folder: Path) -> list[str]:
+    """Return the names in a folder. A hidden file is an unfinished write, or the system's own."""
+    entries = os.scandir(folder) if folder.is_dir() else ()
+    return sorted(one.name for one in entries if one.is_file() and not one.name.startswith("."))
+
+
+def _if_intact(kind: type[Any], content: bytes) -> Any:
+    """Return the fact in a renamed file, if that is exactly as we write one."""
+    with suppress(ValueError, TypeError, KeyError, AttributeError, RecursionError):
+        if encoded(fact := decoded(kind, content)) == content:
+            return fact
+    return None
 
 
 def _unpacked(id: str, packed: bytes) -> bytes | None:

@@ -6,7 +6,8 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from dsviz.classroom.record.facts import NBGRADER, Attempt, Facts, Identity
+from dsviz.classroom.record.decisions import NBGRADER
+from dsviz.classroom.record.facts import Attempt, Facts, Identity
 from dsviz.classroom.record.names import MOODLE, _id, _spellings, squashed
 from dsviz.classroom.record.people import handles_of, same_students
 
@@ -33,6 +34,9 @@ class Students:
         self._identities = facts.identities
         self.works = {one.checksum: one.work for one in facts.attempts.values() if one.checksum}
         self.attempts = _current(facts, self.works)
+        self._group_copies: dict[tuple[str, str, str], list[Attempt]] = defaultdict(list)
+        for one in (one for one in self.attempts if one.is_group):
+            self._group_copies[one.label, one.lab, self.work_of(one)].append(one)
         groups, sections = same_students(facts, self.works)
         recency = _recency(facts)
         active = {id for attempt in self.attempts for id in attempt.who}
@@ -66,6 +70,14 @@ class Students:
     def members(self, attempt: Attempt) -> list[Student]:
         """Return whose attempt it is."""
         return list(dict.fromkeys(filter(None, map(self.of, attempt.who))))
+
+    def work_of(self, attempt: Attempt) -> str:
+        """Return the hash under which an attempt's notebook is known today."""
+        return self.works.get(attempt.work, attempt.work)
+
+    def copies_of(self, attempt: Attempt) -> list[Attempt]:
+        """Return a group's attempt as each list of its members has had it."""
+        return self._group_copies[attempt.label, attempt.lab, self.work_of(attempt)]
 
     def named(self, text: str) -> list[Student]:
         """Return whom a text fits best: by label, id, mailbox or name, in this order."""

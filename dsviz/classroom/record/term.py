@@ -13,6 +13,7 @@ from dsviz.errors import DsvizError, listed
 from dsviz.texts import read_text
 
 FILE, VERSION = "course.toml", 1
+END_OF_DAY = time(23, 59)  # what a date without a time means
 _MAX_BYTES = 1_000_000
 _KEYS = ("version", "title", "time_zone", "steps", "late", "extensions", "submitted")
 
@@ -65,6 +66,11 @@ class Term:
         except (ValueError, LookupError, TypeError, OSError):
             problem = 'a date needs a known time zone, as in time_zone = "America/New_York"'
             raise self.mistake(problem, "time_zone") from None
+
+    @property
+    def first_due(self) -> str:
+        """The date on which the first lab is due, or ""."""
+        return min((one.date().isoformat() for one in self.due.values()), default="")
 
     def zoned(self, moment: datetime) -> datetime:
         """Return a time with the term's zone, unless it has its own."""
@@ -127,7 +133,7 @@ class Term:
         if not isinstance(value, date):
             problem = "write a date without quotes, as 2027-02-01 or 2027-02-01T17:00:00"
             raise self.mistake(problem, *place)
-        moment = value if isinstance(value, datetime) else datetime.combine(value, time(23, 59))
+        moment = value if isinstance(value, datetime) else datetime.combine(value, END_OF_DAY)
         return self.zoned(moment)
 
 

@@ -44,7 +44,7 @@ def is_number(value: Value) -> bool:
 
 def grade_of(share: float | None, maximum: float) -> Value:
     """Return a share of a lab's points as the grade in a column with this maximum."""
-    return EMPTY if share is None else round(share * maximum, 2)
+    return EMPTY if share is None else round(round(share * maximum, 6), 2)
 
 
 def shown(value: Value, decimal: str = ".") -> str:

@@ -2,29 +2,33 @@
 
 from __future__ import annotations
 
-import shlex
 from collections import Counter
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
 from dsviz._prose import counted
-from dsviz.classroom.output.folder import Record
-from dsviz.classroom.record.rulings import short
-from dsviz.classroom.record.standings import WAITING, Scored, Standing, Standings, State
-from dsviz.classroom.record.store import BLOBS
+from dsviz.classroom.record.decisions import short
+from dsviz.classroom.record.scoring import WAITING, Scored, Standing, State
+from dsviz.classroom.record.standings import Standings
+from dsviz.classroom.record.store import BLOBS, Store, id_in
+from dsviz.classroom.reports.disputes import decide_command, disputes
 from dsviz.classroom.reports.views import name_of
 
 
-def about_the_record(record: Record) -> list[str]:
-    """Return a line for each damaged fact, and for each lab that cannot be graded."""
+def about_the_record(store: Store, unaccepted: Collection[str], problems: list[str]) -> list[str]:
+    """Return a line for each damaged file, followed by the `problems` of the labs."""
     lines = []
-    for path in record.store.damaged:
+    for path in store.damaged:
         if path.parent.name == BLOBS:
             advice = "Run the command again, which grades its attempt again if it can"
+        elif id_in(path) in unaccepted:
+            advice = (
+                "Restore it from a copy. To go on without it: python -m dsviz settle --accept-loss"
+            )
         else:
-            advice = "Restore it from a copy, or delete it and repeat the command that added it"
-        lines.append(f"{path} is damaged, and was left out. {advice}.")
-    return [*lines, *record.problems]
+            continue
+        lines.append(f"{path} is damaged, and was left out. {advice}")
+    return [*lines, *problems]
 
 
 def not_graded(standings: Standings, collected: Collection[str]) -> Iterator[str]:
@@ -40,7 +44,7 @@ def not_graded(standings: Standings, collected: Collection[str]) -> Iterator[str
                 continue
             if scored.problem == WAITING:
                 waiting[standing.lab] += bool(is_open)
-            elif is_open or (scored.work in collected and standing.state != State.BY_HAND):
+            elif is_open or (scored.work in collected and not standing.is_by_hand):
                 yield f"Not graded: {_who(standing)}: {scored.problem}.{_what_stands(standing)}"
                 void = f"{_command(standing)} --void {short(scored.work)}"
                 if standing.lab and standing.points is None:
@@ -53,8 +57,8 @@ def not_graded(standings: Standings, collected: Collection[str]) -> Iterator[str
 
 def reviews(standings: Standings, folder: Path, is_preview: bool = False) -> Iterator[str]:
     """Yield each open review with its reason, and the commands that close it."""
-    for standing in standings.by_pair.values():
-        if standing.state != State.REVIEW:
+    for pair, standing in standings.scores.by_pair.items():
+        if standing.state != State.REVIEW or standings.by_pair[pair].state != State.REVIEW:
             continue
         yield f"Review {_who(standing)}: {standing.reason}."
         if not standing.under_review:
@@ -66,6 +70,9 @@ def reviews(standings: Standings, folder: Path, is_preview: bool = False) -> Ite
         choices = "--accept, --keep or --points N" if standing.counts else "--accept or --points N"
         lead = "To close it, grade without --quick, and then run" if is_preview else "To close it:"
         yield f"    {lead} {_command(standing)} with {choices}"
+        if scored.attempt.is_group:
+            yield f"    For the whole group: {decide_command(scored.attempt.label, standing.lab)}"
+    yield from disputes(standings)
 
 
 def _worth(scored: Scored) -> str:
@@ -84,5 +91,4 @@ def _who(standing: Standing) -> str:
 
 
 def _command(standing: Standing) -> str:
-    words = filter(None, (standing.student.label, standing.lab))
-    return f"python -m dsviz decide {shlex.join(words)}"
+    return decide_command(standing.student.label, standing.lab)

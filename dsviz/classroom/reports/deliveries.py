@@ -8,17 +8,19 @@ from functools import partial
 
 from dsviz.classroom.platforms.packed import zipped
 from dsviz.classroom.record.deadlines import Pair
-from dsviz.classroom.record.exports import free_name
+from dsviz.classroom.record.exports import file_names
 from dsviz.classroom.record.facts import Attempt, Delivery, Facts, digest
 from dsviz.classroom.record.names import ANONYMOUS, CANVAS
-from dsviz.classroom.record.standings import Scored, Standings, State
+from dsviz.classroom.record.scoring import Scored, State
+from dsviz.classroom.record.standings import Standings
 from dsviz.classroom.reports.canvas_files import as_type_of
 from dsviz.classroom.reports.derived import Derived
 from dsviz.classroom.reports.views import Pages, version_of
 
 _MENUS = {
     "canvas": "Canvas's 'Re-Upload Submissions'",
-    "moodle": "Moodle's 'Upload multiple feedback files in a zip'",
+    # A page of feedback changes the grade's time, and Moodle then skips that row of a worksheet.
+    "moodle": "Moodle's 'Upload multiple feedback files in a zip', after the grades",
 }
 
 
@@ -52,7 +54,10 @@ def new_deliveries(facts: Facts, standings: Standings, now: float) -> Iterator[D
             if latest.get((*pair, name)) != version_of(counts):
                 zips[platform, "feedback", upload.section, upload.lab].append((pair, name, counts))
     for parts, pages in sorted(zips.items()):
-        file = free_name(parts, ".zip", files, {student for (student, _), _, _ in pages})
+        own = {student for (student, _), _, _ in pages}
+        # A zip keeps its name if it only brings newer pages for everyone who was in it.
+        file = next(name for name in file_names(parts, ".zip") if files[name] <= own)
+        files[file] |= own
         for (student, lab), name, scored in pages:
             who = student.identities[0]
             yield Delivery(who, lab, scored.work, version_of(scored), file, name, now)

@@ -18,6 +18,8 @@ from typing import NamedTuple
 from dsviz._files import write_atomically
 
 MANIFEST = ".derived.json"
+#: What was about to be written since the manifest was saved. After a kill, those files are ours.
+_JOURNAL = ".derived.journal"
 
 
 class _Written(NamedTuple):
@@ -39,6 +41,15 @@ class Derived:
         with suppress(OSError, ValueError, TypeError, AttributeError):
             saved = json.loads((folder / MANIFEST).read_bytes())
             self._old = {name: _Written(*entry) for name, entry in saved.items()}
+        with suppress(OSError):
+            self._recover((folder / _JOURNAL).read_bytes().splitlines())
+
+    def _recover(self, lines: list[bytes]) -> None:
+        for line in lines:
+            with suppress(OSError, ValueError, TypeError):
+                name, checksum = json.loads(line)
+                if sha256((self.folder / name).read_bytes()).hexdigest() == checksum:
+                    self._old[name] = _Written("", checksum)
 
     def adopt(self, name: str, checksum: str) -> None:
         """Accept a file with this hash as ours, so that it is replaced without being set aside."""
@@ -63,9 +74,13 @@ class Derived:
             self.created.append(name)
         elif not is_intact and _is_table(name) and path.read_bytes() != content:
             self.notes.append(f"{name} is new, and yours is now {self._set_aside(path)}.")
+        checksum = sha256(content).hexdigest()
+        self.folder.mkdir(parents=True, exist_ok=True)
+        with open(self.folder / _JOURNAL, "a", encoding="ascii") as journal:
+            journal.write(f"\n{json.dumps([name, checksum])}")
         write_atomically(path, content)
         about = path.stat()
-        written = _Written(key, sha256(content).hexdigest(), about.st_size, about.st_mtime_ns)
+        written = _Written(key, checksum, about.st_size, about.st_mtime_ns)
         self._old[name] = self._new[name] = written
 
     def save(self, is_complete: bool = True) -> None:
@@ -82,6 +97,7 @@ class Derived:
         write_atomically(
             self.folder / MANIFEST, json.dumps(self._new if is_complete else self._old)
         )
+        (self.folder / _JOURNAL).unlink(missing_ok=True)
 
     def _is_intact(self, name: str) -> bool:
         if (written := self._old.get(name)) is None:

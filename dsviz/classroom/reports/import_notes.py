@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 
 from dsviz._prose import counted
@@ -12,65 +12,92 @@ from dsviz.classroom.platforms.matching import group_advice
 from dsviz.classroom.platforms.moodle_files import OVERRIDES
 from dsviz.classroom.platforms.roster import WORKSHEET
 from dsviz.classroom.platforms.submitters import Submitter
-from dsviz.classroom.record.exports import Comparison, Status, scaled, written
-from dsviz.classroom.record.facts import ROSTER, Attempt, Facts, id_of
+from dsviz.classroom.record.comparison import Status
+from dsviz.classroom.record.facts import Attempt, Facts, id_of
 from dsviz.classroom.record.names import CANVAS, MOODLE, _spellings, squashed
-from dsviz.classroom.record.standings import Standings, State
+from dsviz.classroom.record.scoring import State
+from dsviz.classroom.record.standings import Comparison
 from dsviz.classroom.record.students import Student
-from dsviz.classroom.record.values import as_number
+from dsviz.classroom.record.values import EMPTY, grade_of, is_number, shown
 from dsviz.classroom.reports.changes import describe_changes
+from dsviz.classroom.reports.written import Written
 
+_OPEN = (State.REVIEW, State.NOT_GRADED)
 _ALLOW_UPDATES = (
     "  If Moodle skips a changed grade, select 'Allow updating records that have been modified "
     "more recently in Moodle than in the spreadsheet'."
 )
-_UNLOCK = (
-    "In Moodle's gradebook, clear 'Overridden' or 'Locked' for those grades. Then download the "
-    "worksheet, and grade again."
-)
+
+
+def not_shown_yet(files: Collection[str], folder: Path) -> str:
+    """Return the line about the files that may or may not have been imported, or ""."""
+    if not files:
+        return ""
+    names = ", ".join(str(folder / name) for name in sorted(files))
+    return (
+        f"No roster has shown these grades yet: {names}. To find out whether they have arrived, "
+        "pass a fresh roster. Do not import a file twice."
+    )
 
 
 class ImportNotes:
-    """Describes the comparisons of one command, which may have had a roster in `book`."""
+    """Describes what one command has exported. It may have had a roster in `book`."""
 
-    def __init__(
-        self, comparisons: Sequence[Comparison], standings: Standings, book: Gradebook | None
-    ) -> None:
-        self._comparisons, self._standings, self._book = comparisons, standings, book
+    def __init__(self, written: Written, book: Gradebook | None) -> None:
+        self._written, self._standings, self._book = written, written.standings, book
         self._places: dict[Student | None, int] = {}
         for place, identity in book.identities.items() if book else ():
-            self._places[standings.students.of(id_of(identity))] = place
+            self._places[self._standings.students.of(id_of(identity))] = place
+        self._in_roster = list(filter(self._is_in_the_roster, self._standings.comparisons))
 
     def lines(self, folder: Path) -> list[str]:
         """Return the changes in each column of the roster, then all others, then the files."""
-        book = self._book
+        book, written = self._book, self._written
         lines = [book.roster.note] if book and book.roster.note else []
-        in_roster: dict[str, list[Comparison]] = defaultdict(list)
-        elsewhere: dict[str, list[Comparison]] = defaultdict(list)
-        for one in self._comparisons:
-            if self._is_in_the_roster(one):
-                in_roster[one.sheet.lab].append(one)
-            elif one.status == Status.NEW:
-                elsewhere[one.file].append(one)
         for lab in book.targets.found if book else ():
             assert book is not None
-            own = sorted(in_roster[lab], key=lambda one: self._places[one.student])
+            own = [one for one in self._in_roster if one.sheet.lab == lab]
+            own.sort(key=lambda one: self._places[one.student])
             is_handed_in = lab in (*book.labs.main, *book.labs.stray)
-            if is_handed_in or any(one.status in (Status.NEW, Status.WAITING) for one in own):
+            if is_handed_in or any(one.status == Status.NEW or _has_come(one, book) for one in own):
                 lines += self._column(book, lab, own)
-        for own in elsewhere.values():
-            lines += [f"{_heading(own, own[0].sheet.lab, own[0].sheet.heading)}.", *_changes(own)]
-            if own[0].sheet.platform == WORKSHEET:
-                lines.append(_ALLOW_UPDATES)
-        new = [one for one in self._comparisons if one.status == Status.NEW]
-        if any(one.sheet.platform == MOODLE for one in new):
+        for new in written.new.values():
+            if own := [one for one in new if not self._is_in_the_roster(one)]:
+                lines += [
+                    f"{_heading(own, own[0].sheet.lab, own[0].sheet.heading)}.",
+                    *_changes(own),
+                ]
+                lines += [_ALLOW_UPDATES] if own[0].sheet.platform == WORKSHEET else []
+        if any(new[0].sheet.platform == MOODLE for new in written.new.values()):
             lines.append(OVERRIDES)
-        lines += [
-            f"Gradebook to import: {folder / name}" for name in sorted({one.file for one in new})
-        ]
-        if book and not new:
+        lines += [f"Gradebook to import: {folder / name}" for name in sorted(written.new)]
+        if book and not written.new:
             lines.append("There is no new grade to import.")
-        return lines
+        for old, rest in written.renamed.items():
+            lines.append(f"{old} is outdated, and was deleted. Its other grades are now in {rest}.")
+        return [*lines, *filter(None, [not_shown_yet(written.files, folder)])]
+
+    def agreement(self, has_unmatched: bool) -> list[str]:
+        """Return the line that says whether a fresh roster agrees with the record."""
+        if self._book is None or not (labs := sorted(self._book.targets.found)):
+            return []
+        is_open = [one for one in self._in_roster if one.standing and one.standing.state in _OPEN]
+        missing = [one for one in self._in_roster if one.status in (Status.NEW, Status.WAITING)]
+        rows = {(one.student, one.cell.sheet) for one in missing}
+        files = [
+            name
+            for name, own in self._written.files.items()
+            if any((one.student, one.cell.sheet) in rows for one in own)
+        ]
+        reasons = [
+            missing and f"{counted(len(missing), 'grade')} to import, from {', '.join(files)}",
+            is_open and f"{counted(len(is_open), 'grade')} to review or to finish",
+            has_unmatched and "work that is in no row or column of this roster",
+        ]
+        about = labs[0] if len(labs) == 1 else f"these {len(labs)} labs"
+        if left := [one for one in reasons if isinstance(one, str)]:
+            return [f"The platform and the record do not agree yet. Left: {'; '.join(left)}."]
+        return [f"The platform and the record agree on {about}."]
 
     def _is_in_the_roster(self, one: Comparison) -> bool:
         if self._book is None or one.student not in self._places:
@@ -87,15 +114,8 @@ class ImportNotes:
         yield f"{said}."
         kept = {id(one): note for one in own if (note := _kept(one))}
         yield from _changes([one for one in own if id(one) not in kept])
-        waiting = Counter(one.file for one in own if one.status == Status.WAITING)
-        for file, count in waiting.items():
-            yield (
-                f"  Not in this roster yet: {counted(count, 'grade')} of an earlier run, in "
-                f"{file}. If you have imported that file, do not repeat it: export the gradebook "
-                "again."
-            )
         if kept:
-            yield f"  Set by hand, and replaced only with --overwrite: {'; '.join(kept.values())}."
+            yield f"  Set on the platform: {'; '.join(kept.values())}."
         if excused := [one.cell.name for one in own if one.status == Status.EXCUSED]:
             yield f"  Left as excused: {'; '.join(excused)}."
         new = {self._places[one.student]: one.text for one in own if one.status == Status.NEW}
@@ -106,17 +126,6 @@ class ImportNotes:
         ]
         if absent and lab in book.labs.main:
             yield f"  No matching submission: {'; '.join(absent)}."
-
-    def voided(self) -> Iterator[str]:
-        """Yield the grades that a platform has kept, because no import can empty a cell."""
-        for one in self._comparisons:
-            is_void = one.standing is not None and one.standing.state == State.VOID
-            if is_void and as_number(one.cell.text):
-                yield (
-                    f"{one.student.label} has no attempt left in {one.sheet.lab}, but still has "
-                    f"{one.cell.text} in the column {one.sheet.heading!r}. Clear it there, and "
-                    "pass a new roster, or use decide with --points."
-                )
 
     def problems(self, collected: Sequence[tuple[Submitter, Attempt]], facts: Facts) -> list[str]:
         """Return the submissions whose grades the roster's platform will not get."""
@@ -131,13 +140,6 @@ class ImportNotes:
         advice = []
         if unmatched and book.matches.other_names and book.choices.groups is None:
             advice.append(group_advice(book.submitters))
-        for one in self._comparisons:
-            is_handed_in = one.sheet.lab in (*book.labs.main, *book.labs.stray)
-            if one.status == Status.LOCKED and is_handed_in and self._is_in_the_roster(one):
-                column = book.roster.head.index(one.sheet.heading)
-                unmatched.append(book.why_locked(column, self._places[one.student]))
-                if one.sheet.platform == WORKSHEET:
-                    advice.append(_UNLOCK)
         lines = [f"Not in the gradebook: {one}." for one in unmatched if one]
         lines += [f"    {one}" for one in dict.fromkeys(advice) if one]
         if book.upload.misses_some:
@@ -169,20 +171,31 @@ def _heading(own: Sequence[Comparison], lab: str, heading: str, is_new: bool = F
 def _changes(own: Sequence[Comparison]) -> list[str]:
     changes: dict[tuple[str, str], list[str]] = defaultdict(list)
     for one in own:
-        if one.status in (Status.NEW, Status.UNCHANGED):
-            changes[one.before, one.text].append(one.cell.name)
+        if one.status in (Status.NEW, Status.AGREED) and is_number(one.grade):
+            changes[_replaced(one), one.text].append(one.cell.name)
     return describe_changes(changes)
+
+
+def _replaced(one: Comparison) -> str:
+    """Return what an import is likely to replace: the last export, or else the cell."""
+    if one.column.pending and one.status == Status.NEW:
+        return shown(one.column.pending[-1].grade, one.sheet.decimal)
+    other = sorted(one.column.known - {one.grade}, key=str)
+    return (
+        shown(other[0], one.sheet.decimal)
+        if one.column.value == one.grade and other
+        else one.cell.text
+    )
+
+
+def _has_come(one: Comparison, book: Gradebook) -> bool:
+    """Whether this roster is the first with a grade that was set on the platform."""
+    return bool(_kept(one)) and one.cell.seen == book.seen and one.cell.text != one.cell.before
 
 
 def _kept(one: Comparison) -> str:
     """Say what a grade that was set on the platform hides, or return ""."""
-    standing = one.standing
-    if standing is None or standing.counts is None:
+    ours = grade_of(one.ours.share, one.sheet.maximum)
+    if one.status != Status.AGREED or ours in (EMPTY, one.grade):
         return ""
-    is_set = standing.decision is not None and standing.decision.source == ROSTER
-    ours = scaled(standing.counts.points or 0, standing.max, one.sheet)
-    if one.status == Status.IN_WORDS or (
-        is_set and one.status == Status.UNCHANGED and ours != one.grade
-    ):
-        return f"{one.cell.name} keeps {one.cell.text} instead of {written(ours, one.sheet)}"
-    return ""
+    return f"{one.cell.name} keeps {one.text} instead of {shown(ours, one.sheet.decimal)}"

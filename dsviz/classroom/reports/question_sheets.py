@@ -16,7 +16,7 @@ from tqdm import tqdm
 
 from dsviz._files import write_atomically
 from dsviz.classroom.record.facts import digest
-from dsviz.classroom.record.standings import Standing
+from dsviz.classroom.record.scoring import Standing
 from dsviz.classroom.record.store import Store
 from dsviz.classroom.reports.views import name_of
 from dsviz.classroom.workers.feedback import MOST_EVENTS

@@ -18,7 +18,8 @@ import jinja2
 from dsviz._prose import as_markdown
 from dsviz.classroom.record.facts import digest
 from dsviz.classroom.record.policy import Policy
-from dsviz.classroom.record.standings import Scored, Standing, Standings, State
+from dsviz.classroom.record.scoring import Scored, Standing, State
+from dsviz.classroom.record.standings import Standings
 from dsviz.classroom.record.store import Store
 from dsviz.classroom.reports.derived import Derived
 from dsviz.classroom.reports.similarity import fingerprints, similar

@@ -3,18 +3,18 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from functools import partial
 from typing import Any
 
 from dsviz.classroom.platforms.gradescope import results_json
 from dsviz.classroom.platforms.spreadsheet import sheet_bytes
-from dsviz.classroom.record.deadlines import Pair
-from dsviz.classroom.record.exports import EXCUSED
 from dsviz.classroom.record.facts import digest
 from dsviz.classroom.record.names import GRADESCOPE
 from dsviz.classroom.record.policy import Policy
-from dsviz.classroom.record.standings import Scored, Standings, State
+from dsviz.classroom.record.scoring import Scored, State
+from dsviz.classroom.record.standings import Standings
+from dsviz.classroom.record.values import EXCUSED
 from dsviz.classroom.reports.derived import Derived
 from dsviz.classroom.reports.views import Pages, distinct_attempts, row_of, version_of
 from dsviz.grading.lab import rounded
@@ -23,11 +23,9 @@ _MARKS = ("student", "lab", "points", "max", "status", "reason", "file", "feedba
 Rows = Sequence[tuple[dict[str, Any], Scored]]
 
 
-def write_tables(
-    standings: Standings, excused: Collection[Pair], policy: Policy, pages: Pages, derived: Derived
-) -> None:
+def write_tables(standings: Standings, policy: Policy, pages: Pages, derived: Derived) -> None:
     """Write ``grades.csv``, ``marks.csv`` and ``marks.json``, and each attempt's feedback."""
-    derived.put("grades.csv", _csv(overview(standings, excused)))
+    derived.put("grades.csv", _csv(overview(standings)))
     rows, versions = [], []
     for name, standing, scored in distinct_attempts(standings):
         row, version = row_of(name, standing, scored), version_of(scored)
@@ -68,10 +66,13 @@ def _marks(rows: Rows) -> Iterable[Sequence[object]]:
         yield [*map(row.get, _MARKS), "review" if row.get("needs_review") else ""]
 
 
-def overview(standings: Standings, excused: Collection[Pair]) -> list[list[object]]:
+def overview(standings: Standings) -> list[list[object]]:
     """Return a line for each student and a column for each lab, below the labs' maxima."""
     maxima = {one.lab: one.max for one in standings.by_pair.values() if one.lab and one.max}
     labs = sorted(maxima)
+    excused = {
+        (one.student, one.sheet.lab) for one in standings.comparisons if one.column.value == EXCUSED
+    }
     lines: list[list[object]] = [
         ["student", "name", "id", "section", *labs, "total", "open"],
         ["Points possible", "", "", "", *map(maxima.get, labs), rounded(sum(maxima.values())), ""],

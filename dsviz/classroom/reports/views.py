@@ -8,10 +8,11 @@ from functools import lru_cache
 from html import escape
 from typing import Any
 
+from dsviz.classroom.record.decisions import short
 from dsviz.classroom.record.facts import digest
 from dsviz.classroom.record.policy import Policy
-from dsviz.classroom.record.rulings import short
-from dsviz.classroom.record.standings import Scored, Standing, Standings, State
+from dsviz.classroom.record.scoring import Scored, Standing, State
+from dsviz.classroom.record.standings import Standings
 from dsviz.classroom.record.store import Store
 from dsviz.classroom.submissions.folders import safe_name
 from dsviz.classroom.workers.feedback import page
@@ -84,7 +85,7 @@ def row_of(name: str, standing: Standing, scored: Scored) -> dict[str, Any]:
     for one in standing.under_review:
         if one.work == scored.work:
             row |= {"needs_review": True, "review": one.review}
-    if standing.state == State.BY_HAND:
+    if standing.state in (State.BY_HAND, State.ON_PLATFORM):
         row["by_hand"] = standing.points
     return row
 

@@ -102,7 +102,7 @@ class Collector:
         self._worksheet: Worksheet | None = None
         self._participants: Participants = {}
         if gradebook:
-            gradebook.add_to(self.new, store.facts)
+            gradebook.add_to(self.new)
             self._read_worksheet(gradebook)
 
     def _read_worksheet(self, gradebook: Gradebook) -> None:
@@ -191,6 +191,7 @@ class Collector:
             source=time.source,
             why_untimed="" if time.time else time.why_not,
             is_marked_late=submitter.late,
+            late_by=time.late_by,
             is_group=is_group,
             is_matched=is_matched,
             is_blank=entry.is_blank,

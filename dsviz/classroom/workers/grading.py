@@ -11,7 +11,7 @@ from typing import Any
 
 from dsviz.classroom.record.facts import Result
 from dsviz.classroom.record.policy import Policy
-from dsviz.classroom.record.standings import Scored, Standing, State
+from dsviz.classroom.record.scoring import Scored, Standing, State
 from dsviz.classroom.record.store import Additions, Store
 from dsviz.classroom.submissions.copies import REVIEW_NOTE, is_reference
 from dsviz.classroom.workers.many import Row
@@ -85,7 +85,7 @@ def _is_worth_another_try(scored: Scored, standing: Standing) -> bool:
     """A faster or less busy machine may succeed, unless the instructor has settled the grade."""
     assert scored.result is not None
     if scored.result.failure:
-        return standing.state != State.BY_HAND
+        return standing.state not in (State.BY_HAND, State.ON_PLATFORM)
     is_open = any(one.work == scored.work for one in standing.under_review)
     return scored.result.is_incomplete and is_open
 
