@@ -26,7 +26,8 @@ from suite.results import Result
 
 REST = "all others"
 LOOK_S = 0.5
-WORST_LAST = ("passed", "skipped", "retried", "failed")
+#: The last of these that any part has had is the outcome. A notebook may skip some of its cells.
+OUTCOMES = ("skipped", "passed", "retried", "failed")
 
 
 def concepts() -> list[str]:
@@ -71,7 +72,7 @@ class Meter:
         self._looking = threading.Lock()
         self._watcher = threading.Thread(target=self._look_often, daemon=True)
         self._started: float | None = None
-        self._outcome, self._reason = "passed", ""
+        self._outcome, self._reason = "skipped", ""
 
     def _look_often(self) -> None:
         while True:
@@ -102,7 +103,7 @@ class Meter:
             self._watcher.start()
         if self._started is None:
             self.lap()
-            self._started, self._outcome, self._reason = time.monotonic(), "passed", ""
+            self._started, self._outcome, self._reason = time.monotonic(), "skipped", ""
         returned = yield
         name, kind = name_of(item), kind_of(item)
         if nextitem is None or name_of(nextitem) != name:
@@ -115,11 +116,13 @@ class Meter:
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         outcome = "retried" if report.outcome == "rerun" else report.outcome
-        if outcome == "skipped":
-            if hasattr(report, "wasxfail"):
-                return
+        if outcome == "passed" and report.when != "call":
+            return
+        if outcome == "skipped" and hasattr(report, "wasxfail"):
+            outcome = "passed"
+        elif outcome == "skipped":
             self._reason = _reason(report)
-        self._outcome = max(self._outcome, outcome, key=WORST_LAST.index)
+        self._outcome = max(self._outcome, outcome, key=OUTCOMES.index)
 
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         if report.skipped:

@@ -46,7 +46,7 @@ class Summary:
         """Print everything, and return 1 if something needs the instructor, or else 0."""
         record, standings, lines = self._record, self._record.standings(), self._lines()
         folder = self.preview or record.folder
-        imports = ImportNotes(written, None if self.preview else self._book)
+        imports = ImportNotes(written, None if self.preview else self._book, self.is_roster_fresh)
         problems = imports.problems(self._collected, record.facts)
         if as_json:
             rows = [(row, scored) for row, _, scored in lines]
@@ -73,7 +73,7 @@ class Summary:
                     "Also written, for earlier commands and not to be uploaded again: "
                     f"{', '.join(written.restored)}."
                 )
-            said += imports.agreement(bool(problems)) if self.is_roster_fresh else []
+            said += imports.agreement(bool(problems))
         urgent = [
             *record.trouble(),
             *attention.not_graded(standings, {one.work for _, one in self._collected}),

@@ -20,6 +20,7 @@ from dsviz.classroom.platforms.packed import beneath, is_zip
 from dsviz.classroom.platforms.roster import Roster
 from dsviz.classroom.record.scoring import Standing
 from dsviz.classroom.record.store import FOLDER
+from dsviz.classroom.record.term_ids import is_an_earlier_download
 from dsviz.classroom.reports.question_sheets import write_sheets
 from dsviz.classroom.submissions.collecting import (
     Collector,
@@ -146,8 +147,14 @@ def _read(
             f"Not graded: {label} has handed in only other labs than {options.lab}."
         )
     for root, own in found.items():
-        folder = class_folder(root)
+        folder, count = class_folder(root), len(collector.attempts)
         collector.add(Download(folder, folder_name(folder, record.home), own), assignments)
+        attempts = (attempt for _, attempt in collector.attempts[count:])
+        if not options.same_term and is_an_earlier_download(attempts, record.facts):
+            raise DsvizError(
+                f"most of {folder} was handed in during an earlier term, so nothing was graded. "
+                "If it is this term's download after all, add --same-term"
+            )
     return collector, gradebook
 
 

@@ -296,7 +296,7 @@ def _parser() -> argparse.ArgumentParser:
         help="what that column is worth, if the roster does not say",
     )  # fmt: skip
     grade.add_argument(
-        "--same-term", action="store_true", help="go on although the dates suggest another term"
+        "--same-term", action="store_true", help="go on although it looks like another term"
     )
     grade.add_argument(
         "--groups", type=Path, metavar="FILE", action=_Once,

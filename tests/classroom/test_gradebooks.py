@@ -248,7 +248,7 @@ def test_the_changes_are_printed(filled):
     assert filled(roster, CANVAS, keep_record=True)[1].splitlines()[1:4] == [
         "  no grade -> 2: Okafor, Mira (4101)",
         "  7.50 -> 1 (overwritten): Lind, Jonas (4102)",
-        "  Unchanged: 1.",
+        "  Unchanged: 1 grade.",
     ]
 
 

@@ -119,6 +119,33 @@ def test_a_lowered_grade_names_its_cause_and_its_file_replaces_the_outdated_one(
     }
 
 
+@pytest.mark.parametrize("is_appeal", [False, True])
+def test_a_roster_without_an_exported_grade_names_the_student_and_both_ways_on(canvas, is_appeal):
+    canvas.grade(ada=2, ben=1)
+    canvas.upload()
+    assert (canvas.grade(), "lacks" in canvas.said) == (0, False)
+    canvas.run("decide", "ada", SLUG, "--points", 0)
+    canvas.grade()
+    assert "lacks 1 grade of" in canvas.said
+    assert ("2 -> 0 (overwritten): ada" in canvas.said, "no new" in canvas.said) == (True, False)
+    if is_appeal:
+        canvas.follow("keep that one instead")
+    canvas.upload()
+    canvas.grade()
+    expected = "2" if is_appeal else "0"
+    assert (AGREE in canvas.said, canvas.cells["ada"], grades()["ada_100"]) == (
+        True,
+        expected,
+        expected,
+    )
+
+
+def test_the_overview_keeps_the_platforms_grade_during_a_review(canvas):
+    canvas.cells["ada"] = "6"
+    canvas.grade(ben=1)
+    assert (canvas.grade(ada=2), grades()["ada_100"], grades("open")["ada_100"]) == (1, "6", SLUG)
+
+
 @pytest.mark.parametrize(
     ("words", "said"),
     [
@@ -151,7 +178,7 @@ def test_the_record_of_0_14_0_opens_with_its_grades_and_lists_the_corrected_ones
         } == stored
     status, said = dsviz("grade")
     assert (status, Remembering.count) == (1, count)
-    assert grades() == before | {"appeal_104": "2", "missing_105": ""}
+    assert grades() == before | {"appeal_104": "2", "missing_105": "0"}
     assert f"appeal_104, {SLUG}: 0 -> 2" in said
     assert f"Review missing_105 ({SLUG}): The platform has 0" in said
     [new] = re.findall(r"Gradebook to import: (.*)", said)
@@ -182,6 +209,18 @@ def test_a_new_term_starts_empty_and_the_old_one_cannot_be_merged(dsviz):
     assert grades(folder=old) == {"ada": "2"}
     status, said = dsviz("grade", old)
     assert (status, "another term" in said, grades()) == (2, True, {"ada": "1"})
+
+
+def test_an_earlier_terms_download_is_refused_but_a_retakers_old_file_is_not(dsviz):
+    files = {f"{term}/ada/{NB}": worth(2) for term in ("fall", "spring")}
+    files |= {f"fall/ben/{NB}": worth(1), f"spring/cy/{NB}": worth(1)}
+    dsviz("grade", "fall", files=files)
+    for _ in range(2):
+        dsviz("new-term")
+        status, said = dsviz("grade", "fall")
+        assert (status, "during an earlier term" in said) == (2, True)
+    assert (dsviz("grade", "spring")[0], grades()) == (0, {"ada": "2", "cy": "1"})
+    assert (dsviz("grade", "fall", "--same-term")[0], dsviz("grade", "fall")[0]) == (0, 0)
 
 
 @pytest.mark.parametrize(("due", "words"), [("2026-12-11", ()), ("2026-12-12", ("--same-term",))])

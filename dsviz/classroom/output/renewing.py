@@ -11,6 +11,7 @@ from pathlib import Path
 
 from dsviz._files import private_folder
 from dsviz.classroom.output.folder import Record, is_record
+from dsviz.classroom.record import term_ids
 from dsviz.classroom.record.facts import TermId
 from dsviz.errors import DsvizError
 
@@ -36,7 +37,8 @@ def new_term(home: Path, out: Path) -> str:
     private_folder(home / EARLIER)
     place.mkdir()
     # The record goes last, so that after an interruption `grade` still asks for this command.
-    with Record(out, None, home).opened():
+    with (old := Record(out, None, home)).opened():
+        work = term_ids.all_work(old.facts)
         for name in _OF_NBGRADER if has_nbgrader else _OF_NBGRADER[:1]:
             if (home / name).exists():
                 shutil.move(home / name, place / name)
@@ -44,6 +46,6 @@ def new_term(home: Path, out: Path) -> str:
     if (place / "submitted").exists():
         (home / "submitted").mkdir(mode=0o700)
     record = Record(out, None, home)
-    record.term = TermId(secrets.token_hex(8), time.time(), is_renewed=True)
+    record.term = TermId(secrets.token_hex(8), time.time(), is_renewed=True, earlier_work=work)
     with record.opened():
         return _NEXT.format(place=place, out=out) + _WITH_NBGRADER * has_nbgrader

@@ -12,8 +12,8 @@ from dsviz.classroom.record.values import EMPTY, EXCUSED, Value, grade_of, is_nu
 
 _REASONS = {
     Review.MISSING_ZERO: "That 0 may be automatic, because it came before any graded work",
-    Review.BOTH_CHANGED: "It was changed there, and the record's grade has changed too",
-    Review.OLDER_EXPORT: "That was an earlier export, so an old file may have been imported",
+    Review.BOTH_CHANGED: "It was set there, and new work or a decision has changed the record's",
+    Review.OLDER_EXPORT: "That equals an earlier export, so it may be typed or from an old file",
     Review.OLD_ROSTER: "That is from a roster that repeats or predates an earlier one",
     Review.TWO_ROSTERS: "That is from one copy's roster, and another copy's roster differs",
     Review.LOST_FACT: "A fact that the last export may have used is missing or damaged",
@@ -23,6 +23,8 @@ _REASONS = {
 }
 #: In these reviews, the grade is certain, and only the platform has to be corrected by hand.
 TO_TYPE = (Review.LOCKED, Review.NOT_CLEARED)
+#: In these, the platform's value is our own last export.
+LOSSES = (Review.LOST_FACT, Review.LOST_EXTENSION)
 
 
 class Status(Enum):
@@ -46,8 +48,7 @@ class Dispute(NamedTuple):
     @property
     def reason(self) -> str:
         """Both values, and why they need a review."""
-        is_exported = self.kind in (Review.LOST_FACT, Review.LOST_EXTENSION)
-        has = "was last sent" if is_exported else "has"
+        has = "was last sent" if self.kind in LOSSES else "has"
         has = "may still have" if self.kind == Review.NOT_CLEARED else has
         return (
             f"The platform {has} {shown(self.value)} in the column {self.sheet.heading!r}, and the "

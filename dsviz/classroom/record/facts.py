@@ -237,6 +237,7 @@ class TermId:
     time: float
     first_due: str = ""  # a date
     is_renewed: bool = False  # the previous term was put away at this `time`
+    earlier_work: tuple[str, ...] = ()  # a hash for each file that was handed in before that
 
 
 Fact = (

@@ -117,6 +117,7 @@ class Standing:
     attempts: tuple[Scored, ...]
     decision: ByHand | None = None  # which has set or adjusted the points
     dispute: Dispute | None = None  # a review of the platform's grade
+    provisional: float | None = None  # for the overview, while that review leaves no `points`
 
     @property
     def is_by_hand(self) -> bool:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from dsviz.classroom.record.comparison import TO_TYPE
+from dsviz.classroom.record.comparison import LOSSES, TO_TYPE
 from dsviz.classroom.record.deadlines import Pair
 from dsviz.classroom.record.decisions import AcceptLoss, Decision, KeepPlatform, KeepRecord
 from dsviz.classroom.record.facts import Facts, Sheet, id_of
 from dsviz.classroom.record.histories import next_turn
-from dsviz.classroom.record.history import History, Review
+from dsviz.classroom.record.history import History
 from dsviz.classroom.record.scoring import ours_of
 from dsviz.classroom.record.standings import Standings
 from dsviz.classroom.record.values import Value, is_number, shown
@@ -52,7 +52,7 @@ class Settler:
         standing = self._standings.by_pair.get(pair)
         differing = self._differing(pair)
         if standing and (dispute := standing.dispute):
-            if dispute.kind in (Review.LOST_FACT, Review.LOST_EXTENSION):
+            if dispute.kind in LOSSES:
                 raise DsvizError(
                     f"the {shown(dispute.value)} of {pair[0].label} is an export of ours; to keep "
                     "it, use decide with --points"

@@ -5,7 +5,15 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 
-from dsviz.classroom.record.comparison import TO_TYPE, Losses, Outcome, Status, compare, last_export
+from dsviz.classroom.record.comparison import (
+    LOSSES,
+    TO_TYPE,
+    Losses,
+    Outcome,
+    Status,
+    compare,
+    last_export,
+)
 from dsviz.classroom.record.deadlines import Deadlines, Pair
 from dsviz.classroom.record.decisions import accepted_losses, replaced_by
 from dsviz.classroom.record.facts import Cell, Facts, Sheet
@@ -130,12 +138,16 @@ def _combined(
         return own
     most = policy.labs[pair[1]].worth if pair[1] in policy.labs else about.sheet.maximum
     standing = own or Standing(*pair, State.VOID, "", None, most, None, (), ())
-    if kept and not isinstance(kept.value, str) and not (dispute and dispute.kind not in TO_TYPE):
-        points = rounded(kept.value * (standing.max or most) / kept.sheet.maximum)
-        standing = replace(standing, state=State.ON_PLATFORM, reason="", under_review=())
-        standing = replace(standing, points=points, max=standing.max or most, decision=None)
+    points, most = standing.points, standing.max or most
+    in_force = dispute if dispute and dispute.kind in LOSSES else kept
+    if in_force and not isinstance(in_force.value, str):
+        points = rounded(in_force.value * most / in_force.sheet.maximum)
+        if dispute is None or dispute.kind in TO_TYPE:
+            standing = replace(standing, state=State.ON_PLATFORM, reason="", under_review=())
+            standing = replace(standing, points=points, max=most, decision=None)
     if dispute is None:
         return standing if own or standing.points is not None else None
     certain = standing.points if dispute.kind in TO_TYPE else None
     reason = standing.reason if standing.state == State.REVIEW else dispute.reason
-    return replace(standing, state=State.REVIEW, reason=reason, points=certain, dispute=dispute)
+    standing = replace(standing, state=State.REVIEW, reason=reason, dispute=dispute)
+    return replace(standing, points=certain, provisional=points)

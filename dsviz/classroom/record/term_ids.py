@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import date, datetime
 
-from dsviz.classroom.record.facts import Facts, TermId
+from dsviz.classroom.record.facts import Attempt, Facts, TermId, digest
 
 MOST_DAYS = 60  # by which a term's first due date may move
 _GAP_S = MOST_DAYS * 24 * 60 * 60
@@ -27,6 +28,28 @@ def has_moved(facts: Facts, first_due: str) -> bool:
     if (term := current(facts)) and term.first_due:
         return _are_apart(term.first_due, first_due)
     return _ended_before(facts, _seconds(first_due) - _GAP_S)
+
+
+def all_work(facts: Facts) -> tuple[str, ...]:
+    """Return a hash for each file of this term and of those before it."""
+    return tuple(sorted(_earlier_work(facts) | set(map(_upload, facts.attempts.values()))))
+
+
+def is_an_earlier_download(attempts: Iterable[Attempt], facts: Facts) -> bool:
+    """A student who retakes the course may hand in the same file, but most of a class does not."""
+    if not (earlier := _earlier_work(facts)):
+        return False
+    uploads = set(map(_upload, attempts))
+    old = (uploads & earlier) - set(map(_upload, facts.attempts.values()))
+    return 2 * len(old) > len(uploads)
+
+
+def _earlier_work(facts: Facts) -> set[str]:
+    return {one for term in facts.terms.values() for one in term.earlier_work}
+
+
+def _upload(attempt: Attempt) -> str:
+    return digest(attempt.label, attempt.checksum)
 
 
 def is_another_term(theirs: Facts, ours: Facts, first_due: str) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from dsviz._prose import counted
 from dsviz.classroom.record.values import NO_GRADE, as_number
 
 _NAMES_SHOWN = 3  # for each new grade; overwritten grades are always listed in full
@@ -21,4 +22,5 @@ def describe_changes(changes: Mapping[tuple[str, str], list[str]]) -> list[str]:
             added.append(f"  no grade -> {new}: {'; '.join(names[:_NAMES_SHOWN])}{more}")
         else:
             overwritten.append(f"  {old} -> {new} (overwritten): {'; '.join(names)}")
-    return [*added, *overwritten, *([f"  Unchanged: {unchanged}."] if unchanged else [])]
+    same = [f"  Unchanged: {counted(unchanged, 'grade')}."] if unchanged else []
+    return [*added, *overwritten, *same]

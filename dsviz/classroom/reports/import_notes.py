@@ -20,6 +20,7 @@ from dsviz.classroom.record.standings import Comparison
 from dsviz.classroom.record.students import Student
 from dsviz.classroom.record.values import EMPTY, grade_of, is_number, shown
 from dsviz.classroom.reports.changes import describe_changes
+from dsviz.classroom.reports.disputes import decide_command
 from dsviz.classroom.reports.written import Written
 
 _OPEN = (State.REVIEW, State.NOT_GRADED)
@@ -35,16 +36,17 @@ def not_shown_yet(files: Collection[str], folder: Path) -> str:
         return ""
     names = ", ".join(str(folder / name) for name in sorted(files))
     return (
-        f"No roster has shown these grades yet: {names}. To find out whether they have arrived, "
-        "pass a fresh roster. Do not import a file twice."
+        f"No roster has shown these grades yet: {names}. To check an import, pass a fresh roster "
+        "instead of importing again."
     )
 
 
 class ImportNotes:
-    """Describes what one command has exported. It may have had a roster in `book`."""
+    """Describes what one command has exported. Its roster, if any, is in `book`."""
 
-    def __init__(self, written: Written, book: Gradebook | None) -> None:
+    def __init__(self, written: Written, book: Gradebook | None, is_fresh: bool) -> None:
         self._written, self._standings, self._book = written, written.standings, book
+        self._is_fresh = is_fresh
         self._places: dict[Student | None, int] = {}
         for place, identity in book.identities.items() if book else ():
             self._places[self._standings.students.of(id_of(identity))] = place
@@ -70,16 +72,36 @@ class ImportNotes:
                 lines += [_ALLOW_UPDATES] if own[0].sheet.platform == WORKSHEET else []
         if any(new[0].sheet.platform == MOODLE for new in written.new.values()):
             lines.append(OVERRIDES)
-        lines += [f"Gradebook to import: {folder / name}" for name in sorted(written.new)]
-        if book and not written.new:
+        lacking = self._lacking()
+        for name, own in lacking.items():
+            lines += _not_arrived(name, own)
+        to_import = sorted({*written.new, *lacking})
+        lines += [f"Gradebook to import: {folder / name}" for name in to_import]
+        if book and not to_import:
             lines.append("There is no new grade to import.")
         for old, rest in written.renamed.items():
             lines.append(f"{old} is outdated, and was deleted. Its other grades are now in {rest}.")
         return [*lines, *filter(None, [not_shown_yet(written.files, folder)])]
 
+    def _lacking(self) -> dict[str, list[Comparison]]:
+        """Return the grades that this roster lacks, although it was written after their file."""
+        if self._book is None or not self._is_fresh:
+            return {}
+        dated = self._book.snapshot().dated
+        rows = {
+            (one.student, one.cell.sheet)
+            for one in self._in_roster
+            if one.status == Status.WAITING and one.column.pending[-1].time < dated
+        }
+        found = {
+            name: [one for one in own if (one.student, one.cell.sheet) in rows]
+            for name, own in self._written.files.items()
+        }
+        return {name: own for name, own in found.items() if own}
+
     def agreement(self, has_unmatched: bool) -> list[str]:
         """Return the line that says whether a fresh roster agrees with the record."""
-        if self._book is None or not (labs := sorted(self._book.targets.found)):
+        if not (self._book and self._is_fresh and (labs := sorted(self._book.targets.found))):
             return []
         is_open = [one for one in self._in_roster if one.standing and one.standing.state in _OPEN]
         missing = [one for one in self._in_roster if one.status in (Status.NEW, Status.WAITING)]
@@ -166,6 +188,21 @@ def _heading(own: Sequence[Comparison], lab: str, heading: str, is_new: bool = F
     return (
         f"{lab}: {counted(count, 'new grade')}, in the {'new ' if is_new else ''}column {heading!r}"
     )
+
+
+def _not_arrived(file: str, own: Sequence[Comparison]) -> Iterator[str]:
+    """A forgotten import looks the same as one after which somebody typed the old grade again."""
+    yield f"This roster lacks {counted(len(own), 'grade')} of {file}. Importing it changes:"
+    changes: dict[tuple[str, str], list[str]] = defaultdict(list)
+    for one in own:
+        changes[one.cell.text, one.text].append(one.cell.name)
+    yield from describe_changes(changes)
+    if replaced := [one for one in own if is_number(one.column.value)]:
+        name = replaced[0].student.label if len(replaced) == 1 else "STUDENT"
+        yield (
+            "  If you did import it, and then typed the old grade again, keep that one instead: "
+            f"{decide_command(name, own[0].sheet.lab)} --keep-platform"
+        )
 
 
 def _changes(own: Sequence[Comparison]) -> list[str]:

@@ -79,7 +79,7 @@ def overview(standings: Standings) -> list[list[object]]:
     ]
     for student in standings.students.all:
         own = [standings.by_pair.get((student, lab)) for lab in labs]
-        points = [one.points if one else None for one in own]
+        points = [one and (one.provisional if one.dispute else one.points) for one in own]
         cells = [
             EXCUSED if (student, lab) in excused else got
             for lab, got in zip(labs, points, strict=True)
