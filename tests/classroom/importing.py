@@ -63,7 +63,7 @@ def fill(roster, points, folder, columns=(), keep_record=False, **choices):
         if standing.dispute and standing.dispute.kind not in TO_TYPE:
             record.add(*settler.keep_record(pair))
     written = record.export()
-    notes = ImportNotes(written, book)
+    notes = ImportNotes(written, book, is_fresh=True)
     problems = [*reviews(record.standings(), folder)]
     problems += notes.problems(collector.attempts, record.facts)
     said = "\n".join([*notes.lines(folder), *problems])

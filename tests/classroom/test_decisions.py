@@ -325,7 +325,7 @@ def test_after_a_conflict_a_roster_shows_whose_import_came_last(dsviz, laptop):
     status, said = dsviz(
         "grade", "--roster", "new.csv", files={"new.csv": f"{CANVAS}Ada,1,ada,A,8"}
     )
-    assert (status, "That was an earlier export" in said) == (1, True)
+    assert (status, "That equals an earlier export" in said) == (1, True)
     assert "8 -> 7 (overwritten)" in dsviz("decide", "ada", SLUG, "--keep-record")[1]
 
 

@@ -98,8 +98,12 @@ def test_a_changed_date_applies_to_every_section_without_grading_again(grade, ds
     status, points, said = grade({}, RULE + EXTENDED, folder="b")
     assert (status, points, f"ada, {SLUG}: 1 -> 2" in said) == (0, {"ada": "2", "ben": "1.5"}, True)
     assert table(f"graded/gradebook-a-{SLUG}-2.csv")[1] == ["ada", "Ada Byron", "2"]
+    shortened = TERM + RULE + EXTENDED.replace("14", "01")
+    status, said = dsviz("grade", files={"course.toml": shortened})
+    assert (status, "used an extension that course.toml does not have" in said) == (1, True)
+    dsviz("decide", "ada", SLUG, "--keep-record")
     terms = {
-        TERM + RULE + EXTENDED.replace("14", "01"): ["1", "1.5"],  # it never shortens the time
+        shortened: ["1", "1.5"],  # an extension never shortens the time
         TERM + RULE.replace("5", "1"): ["1.8", "1.9"],
         TERM.replace("10-12", "10-13") + RULE: ["1.5", "2"],
     }

@@ -170,6 +170,7 @@ class Cell:
     share: float | None = None  # our own grade, as a share of the lab's points
     open: tuple[str, ...] = ()  # the work that still needed a grade or a review
     is_ours_new: bool = False  # those two have changed since the last export or roster
+    earlier_share: float | None = None  # our own grade at that time
     is_outdated: bool = False  # its roster repeats or predates an earlier one
 
 

@@ -145,11 +145,14 @@ class History:
         kept = self.kept
         if not (is_news or (kept and name_of(kept.sheet) == name_of(sheet))):
             return
+        # If another copy had another grade at that time, an equal cell may be a coincidence.
+        is_informed = cell.earlier_share == earlier.share
+        is_agreed = is_informed and value == grade_of(self.ours.share, sheet.maximum)
         if value == EMPTY:
             is_waived = kept is not None and kept.value == EMPTY and cell.is_locked
             is_carried = kept is not None and kept.value != EMPTY and not is_news
             self.kept = kept if is_waived or is_carried else None
-        elif value in (EXCUSED, grade_of(self.ours.share, sheet.maximum)):
+        elif is_agreed or value == EXCUSED:
             self.kept = None
         elif is_news and not is_awaited and not (kept and value == kept.in_column(sheet)):
             was_ours = any(is_export_of(value, sheet, one) for one in self.exports)

@@ -63,7 +63,7 @@ def read_roster(
             ours_of(standings.scores.by_pair.get(key[:2])),
         )
         cell = replace(cell, turn=turn, before=before, share=ours.share, open=ours.open)
-        cell = replace(cell, is_ours_new=ours != history.ours)
+        cell = replace(cell, is_ours_new=ours != history.ours, earlier_share=history.ours.share)
         if cell.text.lower() in HIDDEN:
             cell = replace(cell, text=before)
         if _is_doubtful(cell, age, compared.get(key)):
