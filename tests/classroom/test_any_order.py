@@ -259,7 +259,7 @@ def test_a_kill_at_any_write_loses_nothing(dsviz, tmp_path):
         return {path.name: path.read_bytes() for path in Path("graded").glob("*.csv")}
 
     os.chdir(shutil.copytree(tmp_path / "before", tmp_path / "whole"))
-    assert dsviz(*words)[0] == 0
+    assert dsviz(*words)[0] == 1  # the review of the 7.5, which came together with new work
     assert grades() == GRADES | {"cy": "7.5"}
     whole = files()
     for write in itertools.count():
@@ -268,7 +268,7 @@ def test_a_kill_at_any_write_loses_nothing(dsviz, tmp_path):
             break
         assert grades()["ada"] == "2"
         status, said = dsviz(*words)
-        assert (status, files()["grades.csv"]) == (0, whole["grades.csv"]), said
+        assert (status, files()["grades.csv"]) == (1, whole["grades.csv"]), said
         imports = [
             line for name in files() if "roster" in name for line in table(f"graded/{name}")[1:]
         ]
