@@ -130,7 +130,7 @@ def test_a_labs_page_does_not_ask_for_a_shell_command_in_a_cell(lab):
     page = LabPage(lab)
     text = "".join(page._text_cell(one) for one in page.cells if one["cell_type"] == "markdown")
     assert "Download the notebook, and submit that file" in text
-    assert f"<code>python -m dsviz grade {lab.name}</code>" in text
+    assert f"<code>python -m dsviz grade --no-sandbox {lab.name}</code>" in text
     assert "%run" not in text
 
 
