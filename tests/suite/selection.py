@@ -13,7 +13,7 @@ from .changes import Change
 from .durations import Durations
 
 #: For all that CI runs after `make test` and `make test-tools`, by the stored durations.
-BUDGET_SECONDS = 23 * 60
+BUDGET_SECONDS = 25 * 60
 #: `make test` has every file of unit tests that takes at most this long, except a concept's.
 QUICK_SECONDS = 2.0
 #: It also has the lessons of "The essentials", and one test of each kind that those files lack.
