@@ -14,6 +14,8 @@ from .durations import Durations
 
 #: For all that CI runs after `make test` and `make test-tools`, by the stored durations.
 BUDGET_SECONDS = 25 * 60
+#: A group's tests share fixtures, so it is split only while this much of the budget is left.
+SPLIT_SECONDS = 60
 #: `make test` has every file of unit tests that takes at most this long, except a concept's.
 QUICK_SECONDS = 2.0
 #: It also has the lessons of "The essentials", and one test of each kind that those files lack.
@@ -45,25 +47,31 @@ def quick(root: Path, durations: Durations) -> list[Entry]:
     return [*found, *QUICK]
 
 
+Groups = dict[Group, list[Entry]]
+
+
+def _tests(groups: Groups) -> list[Entry]:
+    return [test for tests in groups.values() for test in tests]
+
+
 @dataclass
 class Choice:
     """What CI adds for one change, and what does not fit into the budget."""
 
     change: Change
-    chosen: list[Group] = field(default_factory=list)
-    left_out: list[Group] = field(default_factory=list)
+    chosen: Groups = field(default_factory=dict)
+    left_out: Groups = field(default_factory=dict)
 
 
 @dataclass
 class Plan:
     always: list[Entry]
-    optional: dict[Group, list[Entry]]  # all that neither `always` nor `make test` has
+    unaffected: Groups
     choices: list[Choice] = field(default_factory=list)
 
     @property
     def tests(self) -> list[Entry]:
-        groups = (group for choice in self.choices for group in choice.chosen)
-        return [*self.always, *(test for group in groups for test in self.optional[group])]
+        return [*self.always, *(test for one in self.choices for test in _tests(one.chosen))]
 
 
 def plan(
@@ -75,7 +83,8 @@ def plan(
 ) -> Plan:
     """Return the guards and notebooks, and then the tests of each change that still fit.
 
-    Within a change, the closest tests come first, and the shortest among equally close ones.
+    Within a change, the closest tests come first, and the shortest among equally close ones. Of a
+    group that is too long, the shortest tests still come before any that are less close.
     """
     done = {one.name for one in already_run}
     made = Plan([], {})
@@ -85,18 +94,18 @@ def plan(
             if test.is_guard or (test.file.endswith(".ipynb") and not is_done):
                 made.always.append(test)
             elif not is_done:
-                made.optional.setdefault(group, []).append(test)
-    seconds = {group: durations.total(tests) for group, tests in made.optional.items()}
+                made.unaffected.setdefault(group, []).append(test)
+    seconds = {group: durations.total(tests) for group, tests in made.unaffected.items()}
     left = budget - durations.total(made.always)
     for change in changes:
         made.choices.append(choice := Choice(change))
         for rank in _ranks(affected, change):
-            for group in sorted(rank & seconds.keys(), key=lambda one: (seconds[one], one)):
-                if (cost := seconds.pop(group)) <= left:
-                    left -= cost
-                    choice.chosen.append(group)
-                else:
-                    choice.left_out.append(group)
+            for group in sorted(rank & made.unaffected.keys(), key=lambda one: (seconds[one], one)):
+                is_begun = left >= min(seconds[group], SPLIT_SECONDS)
+                for test in sorted(made.unaffected.pop(group), key=durations.of):
+                    fits = is_begun and durations.of(test) <= left
+                    left -= durations.of(test) if fits else 0
+                    (choice.chosen if fits else choice.left_out).setdefault(group, []).append(test)
     return made
 
 
@@ -116,24 +125,19 @@ def described(made: Plan, durations: Durations) -> Iterator[str]:
     def amount(tests: Sequence[Entry]) -> str:
         return f"{len(tests):,} tests, {durations.total(tests) / 60:.1f} minutes"
 
-    def tests_of(groups: Sequence[Group]) -> list[Entry]:
-        return [test for group in groups for test in made.optional[group]]
-
     yield f"Always, the guards and the notebooks: {amount(made.always)}"
     for choice in made.choices:
         if choice.chosen or choice.left_out:
             yield f"\n{choice.change.title}"
         for label, groups in (("chosen", choice.chosen), ("left out", choice.left_out)):
             if groups:
-                yield f"  {label}: {amount(tests_of(groups))}"
+                yield f"  {label}: {amount(_tests(groups))}"
                 yield from _by_file(groups)
-    reached = {group for one in made.choices for group in (*one.chosen, *one.left_out)}
-    unaffected = tests_of([group for group in made.optional if group not in reached])
-    yield f"\nNot affected by these changes: {amount(unaffected)}"
+    yield f"\nNot affected by these changes: {amount(_tests(made.unaffected))}"
     yield f"To run now: {amount(made.tests)}. `make test-all` runs every test."
 
 
-def _by_file(groups: Sequence[Group]) -> Iterator[str]:
+def _by_file(groups: Groups) -> Iterator[str]:
     """Yield a line for each file, with the numbers of the concepts that are meant."""
     files: dict[str, list[str]] = {}
     for file, concept in sorted(groups):

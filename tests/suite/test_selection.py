@@ -122,6 +122,15 @@ def test_the_guards_always_run_and_the_changes_fill_the_budget(changed, budget, 
     assert ("left out" in log) == bool(left_out)
 
 
+@pytest.mark.parametrize(("budget", "chosen"), [(70, ["c.py::short"]), (40, ["a.py::test"])])
+def test_a_long_close_group_is_split_unless_little_time_is_left(budget, chosen):
+    stored = {"tests/test_a.py": {"test": 36}, "tests/test_c.py": {"long": 99, "short": 35}}
+    tests = [Entry(f"{file}::{name}", "unit") for file in stored for name in stored[file]]
+    affected = Affected(tests, {"near": ["test_c", "test_a"]}, [], {})
+    plan = selection.plan(affected, [], [Change("", ("near",))], Durations(stored), budget)
+    assert [one.name.removeprefix("tests/test_") for one in plan.tests] == chosen
+
+
 def test_durations_are_refreshed_only_for_what_has_passed():
     measured = [
         Result("tests/test_a.py::test", "unit", "passed", cpu=3, wall=4),
