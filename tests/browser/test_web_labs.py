@@ -710,10 +710,12 @@ def test_stored_progress_is_imported(context, site):
 def test_a_stored_reminder_knows_what_was_exported_and_a_download_counts(context, site, tmp_path):
     without_python(context)
     context.clock.install(time=json.loads(STORAGE["dsviz.backup"])["quietUntil"] / 1000)
-    page = with_stored_work(context, site).page
+    lab = with_stored_work(context, site)
+    page = lab.page
     assert not reminded(page, "48:00:00")
     page.evaluate("localStorage.removeItem('dsviz.backup')")
     page.reload()
+    lab.wait_for("lab")  # until then, its buttons do nothing
     assert reminded(page, "16:00")
     downloaded(page, tmp_path)
     assert reminded(page, "02:00:00")  # that file lacks the draft of version 1
