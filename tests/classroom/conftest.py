@@ -1,5 +1,6 @@
 import os
 import secrets
+import shutil
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -9,6 +10,7 @@ from classroom.test_students import put
 
 from dsviz.classroom.course.creating import SECRET
 from dsviz.classroom.course.folder import TRIED
+from dsviz.classroom.workers import many
 from dsviz.commands import _grade_class
 from dsviz.commands.cli import main
 
@@ -23,6 +25,13 @@ def _own_folder(tmp_path, monkeypatch):
 def _without_fsync(monkeypatch):
     """No test cuts the power, and waiting for the disk took half of their time."""
     monkeypatch.setattr(os, "fsync", lambda _: None)
+
+
+@pytest.fixture(autouse=True)
+def _skip_if_bubblewrap_is_needed(monkeypatch):
+    """`make test` needs no optional tool, and `make test-tools` repeats what it skips."""
+    if not shutil.which("bwrap"):
+        monkeypatch.setattr(many, "require_full_sandbox", lambda *_: pytest.skip("needs bwrap"))
 
 
 @pytest.fixture(scope="session")
