@@ -14,6 +14,7 @@ import pytest
 
 #: Ends the name of a lesson's second run, without the server that it replays a recording of.
 RECORDED = "[recorded]"
+CODE_CELL = b'"cell_type": "code"'
 OPTIONAL_SERVER = re.compile(rb"\b(Kafka|Haproxy)\.open\(")
 
 
@@ -49,7 +50,8 @@ def notebooks(root: Path) -> list[Entry]:
     found = []
     for folder, kind in (("course", "notebook"), ("solutions", "notebook"), ("labs", "lab")):
         for path in sorted(root.glob(f"{folder}/**/*.ipynb")):
-            if ".ipynb_checkpoints" in path.parts:
+            # A notebook without code never has a result, so a run would never be complete.
+            if ".ipynb_checkpoints" in path.parts or CODE_CELL not in path.read_bytes():
                 continue
             found.append(Entry(name := path.relative_to(root).as_posix(), kind))
             if path.parent.name == "course" and OPTIONAL_SERVER.search(path.read_bytes()):

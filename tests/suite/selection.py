@@ -13,7 +13,7 @@ from .changes import Change
 from .durations import Durations
 
 #: For all that CI runs after `make test` and `make test-tools`, by the stored durations.
-BUDGET_SECONDS = 25 * 60
+BUDGET_SECONDS = 22 * 60
 #: A group's tests share fixtures, so it is split only while this much of the budget is left.
 SPLIT_SECONDS = 60
 #: `make test` has every file of unit tests that takes at most this long, except a concept's.

@@ -82,6 +82,12 @@ def test_the_quick_tests_exist_and_include_the_essential_lessons():
         assert not function or f"def {function}(" in (ROOT / path).read_text(encoding="utf-8")
 
 
+def test_only_a_notebook_with_code_is_a_test():
+    names = {one.name for one in catalog.notebooks(ROOT)}
+    assert "course/04-quorum.ipynb" in names
+    assert "course/interview/more-designs.ipynb" not in names
+
+
 def test_only_a_lesson_with_an_optional_server_runs_a_second_time():
     twice = {one.name[7:9] for one in catalog.notebooks(ROOT) if one.kind == "recorded"}
     assert twice & {"01", "05", "06", "12"} == {"06", "12"}
